@@ -33,7 +33,7 @@ export interface ToldMatches {
   readonly items?: { readonly seen: readonly number[]; readonly named: readonly AuctionId[] }
 }
 
-/** What a queued notice has to say now. Until the feature `delivered_notices` is on, it has only `matches`. */
+/** What a queued notice has to say now. */
 export interface MatchNotice<Match> {
   /** Empty in a correction. */
   readonly matches: readonly Match[]

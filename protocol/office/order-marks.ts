@@ -11,7 +11,7 @@ export type OrderMark = (typeof orderMarks)[number]
 const paymentHolds = ['unpaid', 'written_off', 'credited', 'lost', 'unmatched'] as const
 export type PaymentHold = (typeof paymentHolds)[number]
 
-/** Why the books keep a sold lot back. The last three need the feature `held_lots`, and can hold a lot that is paid. */
+/** Why the books keep a sold lot back. The last three can hold a lot that is paid. */
 export const bookHolds = [...paymentHolds, 'disputed', 'shipping', 'staff'] as const
 export type BookHold = (typeof bookHolds)[number]
 

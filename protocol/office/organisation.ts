@@ -10,13 +10,13 @@ export type ContactField = (typeof contactFields)[number]
 export const timeZoneError = 'must be an IANA time zone, such as Europe/Madrid'
 const contactField = z.enum(contactFields, { error: `must be one of ${contactFields.join(', ')}` })
 
-/** The settings that invoices and statements show. They need the feature `invoices`. */
+/** The settings that invoices and statements show. */
 export const issuerFields = ['address', 'taxId', 'contactEmail', 'paymentInstructions'] as const
 
-/** The settings that make the site the organisation's own. They need the feature `sale_day`. */
+/** The settings that make the site the organisation's own. */
 export const siteFields = ['logo', 'colour', 'currency'] as const
 
-/** The settings for the paper and the wording of documents. They need the feature `whole_gala`. */
+/** The settings for the paper and the wording of documents. */
 export const stationeryFields = ['organisationKind', 'paperSize', 'receiptWording'] as const
 
 const daysError = 'must be a whole number of days from 0 to 365'

@@ -92,7 +92,7 @@ export const wantsTexts = (person: MobileOwner | undefined): boolean =>
 export const mayReceiveTexts = (person: MobileOwner | undefined): boolean => findTextState(person) === 'on'
 
 /**
- * Of two records that are merged, the one whose number stays. A proven number comes first, with the feature `right_phone`. Then
+ * Of two records that are merged, the one whose number stays. A proven number comes first. Then
  * comes one that gets texts.
  */
 export function chooseMobileOwner<Person extends MobileOwner>(

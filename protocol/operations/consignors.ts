@@ -16,7 +16,6 @@ import { decided, type Operation } from './operation.ts'
 
 const staff = ['seller', 'operator'] as const
 const staffOrConsignor = ['bidder', 'seller', 'operator'] as const
-/** `not_found` while the feature `invoices` is off. */
 const ofRegister = [...decided, 'not_found', 'consignor_exists', 'state_changed'] as const
 const inSale = ['sale_not_found'] as const
 

@@ -10,7 +10,6 @@ import { byDispatcher, plain } from './effects.ts'
 import { decided, type Operation } from './operation.ts'
 
 const staff = ['seller', 'operator'] as const
-/** `not_found` while the feature `people` is off. */
 const held = ['not_found', 'sale_not_found', 'not_the_seller'] as const
 
 /** The handler chooses what the caller's position in each sale shows. */

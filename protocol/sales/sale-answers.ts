@@ -259,7 +259,7 @@ export const blocksBody = z.strictObject({
 })
 export type BlocksBody = z.infer<typeof blocksBody>
 
-/** A lot that was sold, and what it costs its buyer. The optional fields of a purchase record need the feature `invoices`. */
+/** A lot that was sold, and what it costs its buyer. */
 export const purchaseBody = purchaseRecord.exactPartial().extend({
   lot: z.string().describe('Its number'),
   paddle: count.describe('0 if the sale was removed before it had a book'),

@@ -7,7 +7,6 @@
  */
 
 import type { CancelTimer } from '../../lib/runtime/clock.ts'
-import type { Arrivals } from './arrivals.ts'
 import type { Revocations } from './auth/revocations.ts'
 import type { OpenedTokens } from './auth/tokens.ts'
 import { warmUp } from './auth/warm-up.ts'
@@ -29,7 +28,6 @@ const tendMsMin = 25
 interface LifecycleParts extends Receivers {
   readonly tokens: OpenedTokens
   readonly revocations: Revocations
-  readonly arrivals: Arrivals
   readonly delivery: Delivery
   readonly live: LiveUpdates
   readonly cutOff: CutOffWatch
@@ -101,11 +99,11 @@ export class ServerLifecycle {
    */
   async open(): Promise<void> {
     const { config, logger } = this.#options
-    const { arrivals, cutOff, delivery, follow, gateway, groups, jobs, revocations, tokens } = this.#parts
+    const { cutOff, delivery, follow, gateway, groups, jobs, revocations, tokens } = this.#parts
 
     this.#endFeeds = groups.map(follow)
     try {
-      await Promise.all([revocations.look(), arrivals.look()])
+      await revocations.look()
       await warmUp(tokens.tokens)
       this.#listener = await listen(this.#options, this.#parts)
     } catch (error) {

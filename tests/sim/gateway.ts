@@ -28,7 +28,7 @@ import type { SimServer } from './server.ts'
 /** The time that a packet takes between a bidder and a server. */
 const latencyMs = 40
 const drainGraceMs = 5_000
-const withoutVersions = { hasSaleDay: () => false, hasVersions: () => false, of: () => undefined }
+const withoutArrivals = { stamp: () => undefined }
 
 /** The server's end of a socket. */
 export interface SimSocket {
@@ -176,7 +176,7 @@ export class SimGateway {
       return
     }
 
-    this.#server.receive(groupId, buildBidCommand(frame, socket.subject, withoutVersions), (outcome) => {
+    this.#server.receive(groupId, buildBidCommand(frame, socket.subject, withoutArrivals), (outcome) => {
       if (typeof outcome === 'string')
         socket.send({ type: 'error', replyTo, code: faultOf(outcome), message: '' })
       else if (!outcome.ok && outcome.code === 'outcome_unknown')

@@ -33,9 +33,7 @@ export const figuresQueries = {
 export const saleFiguresBody = z.strictObject({
   trend: list(z.strictObject({ at: instantMs, raised: amount }))
     .exactOptional()
-    .describe(
-      `How the present total built up, in at most ${trendPointsMax} points. Absent while a state node runs release 0.6.0`,
-    ),
+    .describe(`How the present total built up, in at most ${trendPointsMax} points`),
   bidders: count
     .exactOptional()
     .describe('Holders of a paddle who have a public bid. Needs `money.read` or `desk.read`'),

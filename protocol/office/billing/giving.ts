@@ -137,8 +137,7 @@ export const progressBody = z.strictObject({
   appeals: list(appealBody),
   lotCounts: z
     .strictObject({ scheduled: count, open: count.describe('Paused lots count too'), sold: count })
-    .exactOptional()
-    .describe('Absent while a state node runs release 0.6.0'),
+    .exactOptional(),
   closing: z
     .strictObject({ firstAt: instantMs, lastAt: instantMs })
     .exactOptional()

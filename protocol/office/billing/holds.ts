@@ -44,7 +44,7 @@ export const holdBodies = {
   }),
 }
 
-/** 200 of POST /purchases/:id/release. The last four fields need the feature `lasting_holds`. */
+/** 200 of POST /purchases/:id/release. */
 export const purchaseReleaseBody = z.strictObject({
   purchaseId: z.string(),
   bidderId: z.string(),

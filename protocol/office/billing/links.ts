@@ -55,9 +55,7 @@ const swapEntry = z.strictObject({
   obstacle: z
     .enum(['paid', 'running'])
     .exactOptional()
-    .describe(
-      'Why it cannot move: its lot is live or paused. Until the feature `one_answer` is on, also a payment or a collection on its invoice',
-    ),
+    .describe('Why it cannot move: its lot is live or paused'),
 })
 export type SwapEntry = z.output<typeof swapEntry>
 

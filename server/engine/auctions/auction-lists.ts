@@ -14,7 +14,6 @@ import { pageBytesMax } from '../../../protocol/limits.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import { type AuctionView, reads, type Standing } from '../../../state-cluster/engine.ts'
-import { featureOffAnswer, isFeatureOn } from '../access/features.ts'
 import { findSale } from '../access/sale-access.ts'
 import { listOwnIds, subjectOf } from '../auth/caller.ts'
 import { wireView } from '../frames/frames.ts'
@@ -66,9 +65,8 @@ async function keepListed(cluster: Call['cluster'], views: readonly AuctionView[
   const saleIfEnded = ({ id, status }: AuctionView) =>
     ['sold', 'passed', 'cancelled'].includes(status) ? lotOfId(id)?.saleId : undefined
   const saleIds = [...new Set(views.flatMap((view) => saleIfEnded(view) ?? []))]
-  const mayBeHidden = saleIds.length > 0 && (await isFeatureOn(cluster, 'whole_gala'))
   const hidden = new Set<string | undefined>(
-    mayBeHidden ? await cluster.read(reads.hiddenSales, { saleIds }) : [],
+    saleIds.length > 0 ? await cluster.read(reads.hiddenSales, { saleIds }) : [],
   )
   return views.filter((view) => !isPractice(view.id) && !hidden.has(saleIfEnded(view)))
 }
@@ -83,8 +81,6 @@ export async function listAuctions(call: Call<HttpQueryOf<'auctions'>>): Promise
     return invalid('order=closing lists only open auctions: leave status out')
   if (interest !== undefined && (after ?? currency ?? order ?? q ?? status ?? tag) !== undefined)
     return invalid('interest takes no after, currency, order, q, status or tag')
-  if ((interest ?? tags) !== undefined && !(await isFeatureOn(cluster, 'delivered_notices')))
-    return featureOffAnswer('delivered_notices')
 
   const page =
     interest === undefined ? await readPage(cluster, query) : await readMatching(cluster, interest, query)

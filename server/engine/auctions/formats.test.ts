@@ -5,14 +5,7 @@ import { ann, bob, house, openOneHouse, seller } from '../../testing/one-house.t
 openOneHouse()
 
 describe('formats over HTTP', () => {
-  test('COMPAT8 and WIRE22 a house that has not switched formats on says so, and takes bids for one of one', async () => {
-    const { group } = house.cluster.state
-    const { features } = group
-    group.features = []
-    const body = { title: 'A thing', openingBid: 100, durationMs: 60_000, format: 'sealed' }
-    const refused = await house.ask('/auctions', { token: seller, body })
-    expect(refused).toMatchObject({ status: 422, body: { code: 'terms_invalid' } })
-    expect(refused.body['detail']).toContain('martillo house configure --upgrade')
+  test('WIRE22 a bid for one unit enters the log without a quantity', async () => {
     const auctionId = await house.createAuction()
     expect(
       await house.ask('/bids', { token: ann, body: { auctionId, amount: 900, quantity: 1 } }),
@@ -22,7 +15,6 @@ describe('formats over HTTP', () => {
     const bids = house.cluster.applied.filter(({ type }) => type === 'place_bid')
     expect(bids.at(-1)).toMatchObject({ auctionId, amount: 900 })
     expect(bids.at(-1)).not.toHaveProperty('quantity')
-    group.features = features
   })
 
   test('UNITS5 and UNITS6 a bid is for its quantity, can be taken back by its price, and the result says who gets what', async () => {

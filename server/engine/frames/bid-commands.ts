@@ -18,24 +18,15 @@ export type LoweringRequest = Pick<
   'ageMs' | 'amount' | 'auctionId' | 'requestId'
 > & { readonly type: 'lower_maximum' }
 
-/** A group without versions would refuse a bid that names them, although version 1 is all that it has. */
-function readSeen(
-  {
-    auctionId,
-    conditionsVersion,
-    multiplier = 1,
-    version,
-  }: Pick<ClientFrameOf<'buy_now'>, 'auctionId' | 'conditionsVersion' | 'multiplier' | 'version'>,
-  arrivals: Pick<Arrivals, 'hasVersions'>,
-): Pick<PlaceBid, 'seen'> | undefined {
+/** The terms that the bidder saw, if the bid names them. */
+function readSeen({
+  conditionsVersion,
+  multiplier = 1,
+  version,
+}: Pick<ClientFrameOf<'buy_now'>, 'conditionsVersion' | 'multiplier' | 'version'>):
+  | Pick<PlaceBid, 'seen'>
+  | undefined {
   if (version === undefined && conditionsVersion === undefined && multiplier === 1) return undefined
-  if (
-    (version ?? 1) === 1 &&
-    (conditionsVersion ?? 1) === 1 &&
-    multiplier === 1 &&
-    !arrivals.hasVersions(auctionId)
-  )
-    return undefined
   return {
     seen: {
       ...(version && { version }),
@@ -49,7 +40,7 @@ function readSeen(
 export function buildBidCommand(
   bid: BidRequest | LoweringRequest,
   subject: SubjectId,
-  arrivals: Pick<Arrivals, 'hasSaleDay' | 'hasVersions' | 'of'>,
+  arrivals: Arrivals,
 ): Command {
   const { ageMs, auctionId, requestId } = bid
   // An age of 0 means a first attempt.
@@ -58,7 +49,7 @@ export function buildBidCommand(
   switch (bid.type) {
     case 'place_bid': {
       const { amount, kind = 'max', type } = bid
-      const arrival = arrivals.of(auctionId)
+      const arrival = arrivals.stamp()
       return {
         type,
         subject,
@@ -69,12 +60,12 @@ export function buildBidCommand(
         kind,
         arrival,
         ...unitsOf(bid),
-        ...(bid.mayLower === false && arrivals.hasSaleDay(auctionId) && { mustNotLower: true as const }),
-        ...readSeen(bid, arrivals),
+        ...(bid.mayLower === false && { mustNotLower: true as const }),
+        ...readSeen(bid),
       }
     }
     case 'buy_now':
-      return { type: bid.type, subject, requestId, ...age, auctionId, ...readSeen(bid, arrivals) }
+      return { type: bid.type, subject, requestId, ...age, auctionId, ...readSeen(bid) }
     case 'withdraw_bid': {
       const { amount, type } = bid
       return { type, subject, requestId, ...age, auctionId, ...(amount !== undefined && { amount }) }
@@ -89,7 +80,7 @@ export function buildBidCommand(
         ...age,
         auctionId,
         commitment: bid.commitment,
-        ...readSeen(bid, arrivals),
+        ...readSeen(bid),
       }
     case 'reveal_bid':
       return { type: bid.type, subject, requestId, ...age, auctionId, amount: bid.amount, nonce: bid.nonce }

@@ -31,7 +31,7 @@ describe.each(Object.entries(bodies))('POST %s', (wanted, fields) => {
     cluster.propose = () => new Promise((settle) => outcomes.push(settle))
     const backlog = new Backlog(clock, new Scheduler({ clock }).bids)
     const context = {
-      arrivals: { of: () => undefined },
+      arrivals: { stamp: () => undefined },
       config: {},
       prover: new Prover(cluster, clock),
       clientLimits: { bid: () => 0, worked: () => {} },

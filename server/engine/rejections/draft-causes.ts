@@ -92,8 +92,6 @@ export const editSaleCauses = {
       return `closesAt can only be increased after a bid, and only in a sale that has one; it ${movingBack}`
     if (field === 'closesEveryMs')
       return 'closesEveryMs can only be increased after a bid, and only in a sale that has a closesAt'
-    if (['charges', 'limit', 'needsApproval', 'requiresCard'].includes(field ?? ''))
-      return `${field} cannot be changed after a bid until the operator finishes the upgrade with \`martillo house configure --upgrade\``
     return explainSection(reply) ?? `${field} cannot be changed after a bid, because bidders rely on it`
   },
   reason_required: 'reason is required after the first bid in the sale: bidders see it with the change',

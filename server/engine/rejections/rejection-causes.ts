@@ -283,8 +283,7 @@ const causes: { readonly [Type in Command['type']]?: Causes<CommandOf<Type>> } =
       return expected === undefined ? 'only a lot that has ended can be reopened' : undefined
     },
     bid_binding: 'a sealed-bid lot, or one with a price clock, cannot be reopened',
-    sale_moved_on:
-      'a lot can be reopened until it is archived; without the feature corrections, only the lot that ended last can',
+    sale_moved_on: 'a lot can be reopened until it is archived',
     over_limit: leaderOverLimit,
     limit_exceeded: 'no server is available to conduct the lot',
   },

@@ -1,12 +1,11 @@
 /** Warnings about an account from end to end: a server, three Raft groups, the notifier and an SMTP server. */
-import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
 import type { MailStatus } from '../../../protocol/office/mail.ts'
 import type { BuyerExportBody } from '../../../protocol/office/personal-data.ts'
-import { featureNameOf, reads } from '../../../state-cluster/index.ts'
+import { reads } from '../../../state-cluster/index.ts'
 import { startMailServer } from '../../../tests/support/mail-server.ts'
 import { until } from '../../../tests/support/processes.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
-import { TestHouse } from '../../testing/test-server.ts'
 import { type Guest, TextingSite } from '../texts/testing/texting-site.ts'
 
 type Person = Guest & { readonly email: string }
@@ -172,20 +171,6 @@ it('WARN4: once a check-in is undone, the waiting warning that the address was r
   await site.operate(`/sales/${saleId}/arrivals/${id}`, undefined, 'DELETE')
 
   expect(await listSubjects(email)).toEqual(['The e-mail address of your account was restored'])
-})
-
-it('until the feature `delivered_notices` is on, a warning goes directly and nothing is stored', async () => {
-  const house = await TestHouse.open({ settings: mailSettings })
-  onTestFinished(() => house.close())
-  const { buyers, group } = house.cluster.state
-  group.features = group.features.filter((feature) => featureNameOf(feature) !== 'delivered_notices')
-
-  const email = takeAddress()
-  const token = house.operatorToken
-  const { id } = (await house.ask('/buyers', { token, body: { name: 'Kim', email } })).body
-  await house.ask(`/buyers/${id}`, { token, method: 'PATCH', body: { email: takeAddress() } })
-  expect((await smtp.next(email)).subject).toBe(replaced)
-  expect(buyers.sorted().map(({ warnings }) => warnings)).toEqual([undefined])
 })
 
 it('PERMIT13 a person is told of a new postal address while an order is open, at their earlier e-mail address', async () => {

@@ -13,7 +13,6 @@ import { type NoticeChannel, noticeChannels } from '../../../protocol/office/mat
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import { type Cluster, type OutboxEntry, reads } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import type { ListingWatcher } from '../../engine/jobs/listing-changes.ts'
 import { readSeller } from './seller-notices.ts'
@@ -50,7 +49,6 @@ export function createListingWatcher(setup: { readonly mailer: unknown }): Listi
       !isPractice(entry.auctionId),
 
     async note({ cluster, groupId }, entries) {
-      if (!(await isFeatureOn(cluster, 'interest_notices'))) return
       const restored = await cluster.read(reads.restoredOutboxPosition, { groupId })
       const fresh = entries.filter(({ position }) => position > restored)
       const lots = fresh.filter((entry): entry is LotEntry => matchingKinds.includes(entry.kind))
@@ -58,10 +56,6 @@ export function createListingWatcher(setup: { readonly mailer: unknown }): Listi
         groupBy(lots, ({ auctionId }) => `sale ${lotOfId(auctionId)?.saleId ?? ''}`),
       )
 
-      if (!(await isFeatureOn(cluster, 'delivered_notices'))) {
-        for (const ofHome of homes) await noteTaggedLots(cluster, ofHome)
-        return
-      }
       const channels = noticeChannels.filter((channel) => channel !== 'mail' || setup.mailer !== undefined)
       for (const ofHome of homes) await noteLots(cluster, ofHome, channels)
       for (const ofSale of Object.values(groupBy(fresh, (entry) => `sale ${findChangedSale(entry)}`)))
@@ -134,19 +128,5 @@ async function noteSaleChange(cluster: Cluster, entries: readonly OutboxEntry[])
     await notePages(
       (from) => cluster.read(reads.readersToCorrect, { saleId, cause, ...from }),
       (buyerIds) => cluster.propose(firstGroup(cluster), { type: 'note_sale_change', buyerIds, saleId }),
-    )
-}
-
-/** Until the feature `delivered_notices` is on, new lots match by their exact tags. */
-async function noteTaggedLots(cluster: Cluster, lots: readonly LotEntry[]): Promise<void> {
-  const views = await Promise.all(lots.map(({ auctionId }) => cluster.read(reads.auction, { auctionId })))
-  const saleId = await findAnnouncedSale(cluster, lots)
-  const times = lots.map(({ atMs }) => atMs)
-  const newLots = { ...(saleId && { saleId }), fromMs: Math.min(...times), untilMs: Math.max(...times) }
-
-  for (const tags of chunk(uniq(views.flatMap((view) => view?.tags ?? [])), tagsPerAuctionMax))
-    await notePages(
-      (from) => cluster.read(reads.subscribersToTell, { ...newLots, tags, ...from }),
-      (buyerIds) => cluster.propose(firstGroup(cluster), { type: 'note_matches', buyerIds, ...newLots }),
     )
 }

@@ -17,7 +17,6 @@ import {
   listSaleLines,
 } from '../../../protocol/office/sale-change-words.ts'
 import { type Cluster, ClusterError, type OutboxEntry, reads } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import type { OutboxFacts } from '../../engine/jobs/outbox-facts.ts'
 import type { OutboxContext } from '../../engine/jobs/published-entries.ts'
@@ -59,8 +58,7 @@ export async function queueDueMatches(context: QueueContext, stop: AbortSignal):
 
     found = 'none'
     try {
-      if (await isFeatureOn(cluster, 'interest_notices'))
-        found = await cluster.read(reads.dueMatches, { nowMs: Math.floor(nowMs()) })
+      found = await cluster.read(reads.dueMatches, { nowMs: Math.floor(nowMs()) })
       if (found === 'due') await cluster.propose(firstGroup(cluster), { type: 'queue_matches', serverId })
     } catch (error) {
       if (!(error instanceof ClusterError)) fault(error, 'publisher')
@@ -130,11 +128,9 @@ export async function* listMatchPushes(
 
 type PushNotice = MatchNotice<{ readonly title: string }>
 
-async function readPushNotice(cluster: Cluster, buyerId: SubjectId, saleId?: SaleId): Promise<PushNotice> {
+function readPushNotice(cluster: Cluster, buyerId: SubjectId, saleId?: SaleId): Promise<PushNotice> {
   const query = { buyerId, ...(saleId && { saleId }), limit: pushedTitles + 1 }
-  if (await isFeatureOn(cluster, 'delivered_notices'))
-    return await cluster.read(reads.matchNotice, { ...query, channel: 'push' })
-  return { matches: await cluster.read(reads.matches, { ...query, purpose: 'push' }) }
+  return cluster.read(reads.matchNotice, { ...query, channel: 'push' })
 }
 
 const shorten = (text: string): string => [...text].slice(0, pushedTitleLength).join('')

@@ -26,7 +26,6 @@ import {
   type PersonView,
   reads,
 } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { listEarlierBidders } from '../../engine/jobs/corrections.ts'
 import type { OutboxFacts } from '../../engine/jobs/outbox-facts.ts'
 import type { OutboxContext } from '../../engine/jobs/published-entries.ts'
@@ -212,7 +211,7 @@ async function completeMail(
   price: number | undefined,
 ): Promise<MailNotice> {
   const { about, atMs, kind, recipient } = notice
-  // The list of invitations exists only with the feature `one_account`, and ends when the address changes.
+  // The list of invitations ends when the address changes.
   const invited = kind === 'INVITATION' ? person : undefined
   const email = invited?.invitations && invited.email
   const offersCard = kind === 'INVITATION' && about !== undefined && mailLinks.takesCards(about)
@@ -320,7 +319,6 @@ async function* listConcerned(
   kind: OutboxEntry['kind'],
   withFormerBidders: boolean,
 ): AsyncGenerator<SubjectId> {
-  if (!(await isFeatureOn(cluster, 'own_records'))) return
   const pages = iteratePages((after: number = 0) =>
     cluster.read(reads.concernedBidders, { id, isSale: false, after, limit: biddersPerRead }),
   )

@@ -12,7 +12,6 @@ import { findMailObstacle, stopsAfterRefusal } from '../../../protocol/office/ma
 import type { PersonMessage } from '../../../protocol/office/person-overview.ts'
 import { mayReceiveTexts } from '../../../protocol/office/text-kinds.ts'
 import { type Cluster, type PersonView, reads } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { may } from '../../engine/access/policy.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
@@ -85,9 +84,7 @@ async function listOfBook({ cluster, identity }: Call, bookId: string, personId:
 
 async function listDue(call: Call, resolved: ResolvedPerson, person: PersonView | undefined): Promise<Due[]> {
   const invitations = await listInvitations(call, person)
-  const books = (await isFeatureOn(call.cluster, 'whole_gala'))
-    ? await readPersonBooks(call.cluster, resolved)
-    : []
+  const books = await readPersonBooks(call.cluster, resolved)
   const ofBooks: Due[] = []
   for (const { bookId, changedAtMs, personIds } of sortLatestFirst(books)) {
     if (ofBooks.filter(({ at }) => at > changedAtMs).length >= messagesListed) break

@@ -3,7 +3,6 @@ import { parseMobile } from '../../../lib/texts/numbers.ts'
 import { textCauses, wantsTexts } from '../../../protocol/office/text-kinds.ts'
 import { findRehearsalOf } from '../../../protocol/sales/practice.ts'
 import type { Command, PersonView } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { may } from '../../engine/access/policy.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import { actsAs, subjectOf } from '../../engine/auth/caller.ts'
@@ -74,11 +73,8 @@ export async function planConsent(
 
 /** An account in use gets no key that a clerk could have typed. The state machine keeps a vouched number closed once another way is proven. */
 async function becomesKey({ cluster }: Call, person: PersonView, { phone }: Wish): Promise<boolean> {
-  if (person.tokensValidAfterMs > 0)
-    return (
-      (phone !== undefined || person.isPhoneListed === true) && (await isFeatureOn(cluster, 'right_phone'))
-    )
-  return phone !== undefined || person.isPhoneListed === true || !(await hasActivity(cluster, person))
+  if (phone !== undefined || person.isPhoneListed === true) return true
+  return person.tokensValidAfterMs === 0 && !(await hasActivity(cluster, person))
 }
 
 async function mayVouch(call: Call, person: PersonView, { phone, recovers }: Wish): Promise<boolean> {

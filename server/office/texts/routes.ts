@@ -6,7 +6,6 @@ import { findShownCause, findWebhookUrl, isSigned, readEvent } from '../../../li
 import { shownTextCauses } from '../../../protocol/office/text-kinds.ts'
 import type { TextStatus } from '../../../protocol/office/texts.ts'
 import { reads } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
@@ -91,8 +90,7 @@ async function receiveEvent(
 
   const event = readEvent(form)
   if (event?.type === 'keyword') await cluster.propose(firstGroup(cluster), { ...event, type: 'note_stop' })
-  if (event?.type === 'reply' && (await isFeatureOn(cluster, 'right_phone')))
-    await cluster.propose(firstGroup(cluster), { ...event, type: 'note_reply' })
+  if (event?.type === 'reply') await cluster.propose(firstGroup(cluster), { ...event, type: 'note_reply' })
   if (event?.type === 'report') await createTextLedger(cluster).report(event, event.failure)
   return { status: 204, headers: {}, body: '' }
 }

@@ -6,17 +6,14 @@ import { findTextAccount, type TextAccount, type TextConfig } from '../../../lib
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { TextCause } from '../../../protocol/office/text-kinds.ts'
 import { type Cluster, reads } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 
 export const textsNotSetUp = 'Text messages are not set up. Open Settings in the office.'
 
 export function createTextLedger(cluster: Cluster): TextLedger {
-  const isTracked = (): Promise<boolean> => isFeatureOn(cluster, 'right_phone')
   return {
-    async reserve({ carryMs, ...text }) {
-      const paced = (await isTracked()) && { carryMs }
-      const reply = await cluster.propose(firstGroup(cluster), { type: 'reserve_text', ...text, ...paced })
+    async reserve(text) {
+      const reply = await cluster.propose(firstGroup(cluster), { type: 'reserve_text', ...text })
       return reply.ok ? undefined : ((reply.field ?? 'other') as TextCause)
     },
     async note(text, failure) {
@@ -24,7 +21,7 @@ export function createTextLedger(cluster: Cluster): TextLedger {
       await cluster.propose(firstGroup(cluster), { type: 'note_text', ...text, ...outcome, isLate: false })
     },
     async report({ number, textId }, failure) {
-      const named = textId !== '' && (await isTracked()) && { textId }
+      const named = textId !== '' && { textId }
       await cluster.propose(firstGroup(cluster), {
         type: 'note_text',
         number,
@@ -51,15 +48,14 @@ export class Texts {
     this.#parts = parts
   }
 
-  /** Whether an account is set up. Until the feature `text_messages` is on, nobody has a number to text. */
+  /** Whether an account is set up. */
   get isOn(): boolean {
     return findTextAccount(this.#parts.config) !== undefined
   }
 
-  /** `undefined` unless an account is set up and the feature is on. */
-  async readAccount(): Promise<TextAccount | undefined> {
-    const account = findTextAccount(this.#parts.config)
-    return account && (await isFeatureOn(this.#parts.cluster, 'text_messages')) ? account : undefined
+  /** `undefined` unless an account is set up. */
+  readAccount(): Promise<TextAccount | undefined> {
+    return Promise.resolve(findTextAccount(this.#parts.config))
   }
 
   /** The records that a parsed number signs in to, each with the number as it is stored. */
@@ -69,7 +65,6 @@ export class Texts {
 
   /** The records that have a parsed number, even if it does not sign in to them. */
   async listHolders(number: string): Promise<SubjectId[]> {
-    if (!(await isFeatureOn(this.#parts.cluster, 'right_phone'))) return []
     return [...(await this.#findRecords({ number, withClosed: true })).keys()]
   }
 

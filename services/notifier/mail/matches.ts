@@ -212,7 +212,7 @@ function writeEntries(
     return [(price.hasBids ? words.bid : unbid)(prices.full(price.amount))]
   }
 
-  // With the feature `delivered_notices`, a notice states only a sale's own times, because only those are corrected.
+  // A notice states only a sale's own times, because only those are corrected.
   function listTimes({ closesAtMs, isScheduled, opensAtMs }: Match): string[] {
     // A lot without a closing time opens when the auctioneer calls it.
     if (closesAtMs === undefined || told !== undefined) return []

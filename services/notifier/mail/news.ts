@@ -74,7 +74,7 @@ export async function findNews(source: MailSource, notice: MailNotice, nowMs: nu
     const { auction: lot, you } = own
     const outcome = findOutcome(lot, you)
     const won = outcome?.type === 'won' ? outcome : undefined
-    // Until the feature `one_answer` is on, only the notice has the price of one of several buyers.
+    // For a lot that closed before the feature `one_answer`, only the notice has the price of one of several buyers.
     const price = won?.total ?? notice.price ?? 0
     const units = won && (lot.allocations !== undefined || won.quantity > 1) && { quantity: won.quantity }
     // One message covers all lots of a section or a timed sale, when the last of them has ended.

@@ -112,7 +112,7 @@ export interface Match {
   readonly id: AuctionId
   readonly title: string
   readonly tags: readonly string[]
-  /** The interests that it matches. A state node of release 0.11.0 gives them as `tags`, and no price or picture. */
+  /** The interests that it matches. */
   readonly interests?: readonly string[]
   readonly price?: {
     readonly amount: UnitPrice
