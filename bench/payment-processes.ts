@@ -32,7 +32,6 @@ const bookAnswers: Readonly<Record<string, object>> = {
     cursor: '',
     timeline: '',
     isOn: true,
-    takesShipments: true,
     lotIds: [],
     isGeneral: false,
   } satisfies Changes,

@@ -24,7 +24,6 @@ export { readPurchases } from './office/billing/find-book.ts'
 export { writeBillingMail } from './office/billing/letters/mail.ts'
 export { readNextStep } from './office/billing/own-bill.ts'
 export {
-  areCardsOn,
   beginCharge,
   beginRefund,
   readPurpose,

@@ -1,9 +1,8 @@
-/** Whether the books can be used. In an upgraded deployment the feature must be on, and earlier sales must have been derived. */
+/** Whether the books can be used. In an upgraded deployment earlier sales must have been derived first. */
 import type { GroupId } from '../../protocol/ids.ts'
 import { type Cluster, reads } from '../../state-cluster/index.ts'
 
 export interface Readiness {
-  readonly isOn: boolean
   readonly isReady: boolean
 }
 
@@ -12,5 +11,5 @@ export async function readReadiness(
   groups: readonly GroupId[] = cluster.groups,
 ): Promise<Readiness> {
   const all = await Promise.all(groups.map((groupId) => cluster.read(reads.billingReadiness, { groupId })))
-  return { isOn: all.every(({ isOn }) => isOn), isReady: all.every(({ isReady }) => isReady) }
+  return { isReady: all.every(({ isReady }) => isReady) }
 }

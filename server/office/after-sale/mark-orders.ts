@@ -8,7 +8,6 @@ import type {
   SaleOrderBody,
 } from '../../../protocol/office/after-sale.ts'
 import { holdReasons, type OrderMark } from '../../../protocol/office/order-marks.ts'
-import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
 import type { Verdict } from '../../engine/access/rules.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
@@ -33,17 +32,12 @@ async function refuseMarks(call: Call, orders: readonly SaleOrderBody[], mark: O
   return undefined
 }
 
-async function refuseFields(
-  { cluster }: Call,
-  { addressVersion, sendAgain, status }: OrderMarkRequest,
-): Promise<Verdict> {
+function refuseFields({ addressVersion, sendAgain, status }: OrderMarkRequest): Verdict {
   if (addressVersion !== undefined && status !== 'packed')
     return invalid('addressVersion goes only with packed')
   if (sendAgain && status !== 'returned' && status !== 'failed')
     return invalid('sendAgain goes only with returned or failed')
-  return sendAgain && !(await isFeatureOn(cluster, 'lasting_holds'))
-    ? featureOffAnswer('lasting_holds')
-    : undefined
+  return undefined
 }
 
 /** Confirming an address is no step of the order, so it goes straight to the books. */
@@ -72,7 +66,7 @@ export async function markOrder(desk: OrderDesk, call: Call, mark: OrderMarkRequ
   const { id = '' } = call.params
   const orders = await readNamedOrders(desk, [id])
   if (orders === undefined) return noOrderAnswer()
-  const refusal = (await refuseMarks(call, orders, mark.status)) ?? (await refuseFields(call, mark))
+  const refusal = (await refuseMarks(call, orders, mark.status)) ?? refuseFields(mark)
   if (refusal !== undefined) return refusal
 
   const outcome = await applyMark(desk, call, orders[0] as SaleOrderBody, mark)
@@ -95,9 +89,7 @@ export async function markOrders(
   const orders = await readNamedOrders(desk, ids)
   if (orders === undefined) return noOrderAnswer()
   const refusal =
-    (await refuseMarks(call, orders, mark.status)) ??
-    refuseSeveralBuyers(orders) ??
-    (await refuseFields(call, mark))
+    (await refuseMarks(call, orders, mark.status)) ?? refuseSeveralBuyers(orders) ?? refuseFields(mark)
   if (refusal !== undefined) return refusal
 
   const marked: SaleOrderBody[] = []

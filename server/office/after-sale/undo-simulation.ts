@@ -13,7 +13,6 @@ import type {
   UndoSimulationRequest,
 } from '../../../protocol/office/after-sale.ts'
 import { bookIdOfAuction, bookIdOfRecord, type Cluster, reads } from '../../../state-cluster/index.ts'
-import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
 import { isStaff, may } from '../../engine/access/policy.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import type { Call } from '../../engine/http/route.ts'
@@ -56,7 +55,6 @@ export async function undoSimulation(
     else if (of !== undefined && book !== undefined && isStaff(call.identity, book)) return refuseUndo()
   }
   if (dryRun || lots.length === 0) return jsonAnswer(200, { lots } satisfies SimulatedLotsBody)
-  if (!(await isFeatureOn(call.cluster, 'simulation_undo'))) return featureOffAnswer('simulation_undo')
 
   for (const { delivery, orderId, purchaseId } of lots) {
     const reply = await proposeToBook(call, {
@@ -107,7 +105,6 @@ async function readSimulatedLot(cluster: Cluster, order: SimulatedOrder): Promis
 
 /** An order from before invoices were switched on names no purchase. */
 async function findEarlyPurchaseId(cluster: Cluster, order: SimulatedOrder): Promise<string | undefined> {
-  if (!(await isFeatureOn(cluster, 'invoices'))) return undefined
   const auctionId = order.auctionId as AuctionId
   const purchases = await readPurchases(cluster, { bookId: bookIdOfAuction(auctionId), auctionId })
   return purchases.findLast(({ payerId, via }) => via === 'derived' && payerId === order.buyerId)?.id

@@ -7,7 +7,6 @@ import type { CustomerTransferBody } from '../../../protocol/office/billing/cust
 import type { InvoiceBody, PaymentBody } from '../../../protocol/office/billing/invoices.ts'
 import type { PeopleMergedBody } from '../../../protocol/office/identity.ts'
 import { bookIdOfRecord, reads } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { idOf } from '../../engine/access/guards.ts'
 import {
   compare,
@@ -81,7 +80,6 @@ const buyersListed = 20
 /** `owed12` is what paddle 12 owes, `owed` what a buyer without a paddle owes, and `owedTotal` the sum over several buyers. */
 export const owedMeter: OwedMeter = async (call, bookId, { sellsAnyLot, voids }) => {
   const { cluster } = call
-  if (!(await isFeatureOn(cluster, 'one_answer'))) return undefined
   const wanted = {
     bookId,
     actor: subjectOf(identityOf(call)),

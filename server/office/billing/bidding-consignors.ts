@@ -3,7 +3,6 @@ import { chunk } from 'es-toolkit'
 import { readPages } from '../../../lib/runtime/read-pages.ts'
 import type { ListedPerson } from '../../../protocol/office/guests.ts'
 import { type Cluster, type PersonView, reads } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { may } from '../../engine/access/policy.ts'
 import { readRegister } from '../directory/consignor-register.ts'
 import { type Directory, entriesPerRead } from '../directory/directory.ts'
@@ -24,7 +23,6 @@ export async function markConsignors(
   people: ListedPerson[],
 ): Promise<ListedPerson[]> {
   if (sale === undefined || !may(caller, 'statements.read', sale)) return people
-  if (!(await isFeatureOn(cluster, 'staff_jobs'))) return people
 
   // A match is rare, so the lots are searched only after one.
   const matches = await findConsignorsAt(cluster, new Set(people.flatMap(({ email }) => email ?? [])))

@@ -27,7 +27,6 @@ import {
   reads,
   type TakingView,
 } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { dependOnDate } from '../../engine/dependencies.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import { invalid } from '../../engine/http/call-parts.ts'
@@ -69,7 +68,7 @@ async function listBills(
   personIds: readonly SubjectId[],
 ): Promise<readonly SubjectId[]> {
   const isOwnId = bidderId !== undefined && (await resolvePerson(cluster, bidderId)).id === bidderId
-  if (isOwnId || !(await isFeatureOn(cluster, 'one_account'))) return personIds
+  if (isOwnId) return personIds
 
   const payerIds = (await cluster.read(reads.billedPayers, { bookId, personIds })).slice(0, 5 * buyersShown)
   return payerIds.sort((one, other) => Number(other === bidderId) - Number(one === bidderId))

@@ -22,7 +22,6 @@ import {
   type Rejected,
   reads,
 } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { may } from '../../engine/access/policy.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
@@ -41,7 +40,6 @@ import { Directory } from '../directory/directory.ts'
 import { Enrolment } from '../directory/enrolment.ts'
 import { limitRegistration, type PeopleContext } from '../directory/routes.ts'
 import { findScope, type RegisterScope } from './consignor-scope.ts'
-import { invoicesOffAnswer } from './find-book.ts'
 import { linkConsignors } from './statements.ts'
 
 export type ChangePerson = (call: Call<undefined>, changes: HttpBodyOf<'changeBuyer'>) => Promise<HttpAnswer>
@@ -60,7 +58,6 @@ async function withScope(
   call: Call,
   use: (scope: RegisterScope) => Promise<HttpAnswer>,
 ): Promise<HttpAnswer> {
-  if (!(await isFeatureOn(call.cluster, 'invoices'))) return invoicesOffAnswer()
   return use(await findScope(call.cluster, identityOf(call)))
 }
 

@@ -15,7 +15,6 @@ import {
   reads,
   type SaleView,
 } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { isStaff, may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
 import { actsAs, owns, subjectOf } from '../../engine/auth/caller.ts'
@@ -41,8 +40,6 @@ export async function findScope(
   const subject = subjectOf(caller)
   if (!(await cluster.read(reads.invitedStaff, {})).some(({ id }) => actsAs(caller, id)))
     return { ownerId: subject, mayAdd: true, includes: ({ ownerId }) => actsAs(caller, ownerId) }
-  if (!(await isFeatureOn(cluster, 'staff_jobs')))
-    return { mayAdd: true, includes: ({ ownerId = subject }) => actsAs(caller, ownerId) }
 
   // The caller's own sales do not count, because any seller can create one and name any consignor in it.
   const assigned = (within ? [within] : await readSales(cluster)).filter(

@@ -26,15 +26,8 @@ import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import type { Readiness } from '../billing-readiness.ts'
 import { isItemCashier } from './item-cashiers.ts'
 
-export const invoicesOffAnswer = (): HttpAnswer =>
-  problemAnswer('not_found', {
-    detail:
-      'this needs the feature "invoices": the operator switches it on with `martillo house configure --upgrade`',
-  })
-
 /** `undefined` if the books are ready. */
-export function unreadyAnswer({ isOn, isReady }: Readiness): HttpAnswer | undefined {
-  if (!isOn) return invoicesOffAnswer()
+export function unreadyAnswer({ isReady }: Readiness): HttpAnswer | undefined {
   const detail = 'earlier sales are still being entered in the books: try again shortly'
   return isReady ? undefined : problemAnswer('unavailable', { detail })
 }

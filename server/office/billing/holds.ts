@@ -2,7 +2,6 @@
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { PurchaseReleaseBody } from '../../../protocol/office/billing/holds.ts'
 import { type BillingBookView, bookIdOfRecord, type Rejected, reads } from '../../../state-cluster/index.ts'
-import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
 import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
 import { invalid } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
@@ -45,7 +44,6 @@ export async function releasePurchase(
 ): Promise<HttpAnswer> {
   const { cluster } = call
   const {
-    allLots,
     dryRun,
     expectedAmount: amount,
     holds,
@@ -53,10 +51,6 @@ export async function releasePurchase(
     reason,
     released = true,
   } = request
-  if (!(await isFeatureOn(cluster, 'lot_handovers'))) return featureOffAnswer('lot_handovers')
-  const isLasting = await isFeatureOn(cluster, 'lasting_holds')
-  if (!isLasting && (allLots || dryRun || (holds ?? amount ?? otherPurchaseIds) !== undefined))
-    return featureOffAnswer('lasting_holds')
 
   const purchaseId = call.params['id'] ?? ''
   const purchase = await cluster.read(reads.purchase, { purchaseId })
@@ -64,11 +58,9 @@ export async function releasePurchase(
   const foreignId = otherPurchaseIds?.find((id) => bookIdOfRecord(id) !== book.id)
   if (foreignId !== undefined) return invalid('otherPurchaseIds: the lots must all be from one sale')
 
-  const reach = isLasting ? await readReach(call, book.id, purchaseId, request) : {}
+  const reach = await readReach(call, book.id, purchaseId, request)
   const readPlan = async () => {
-    const plan = isLasting
-      ? await cluster.read(reads.releasePlan, { bookId: book.id, purchaseId, ...reach })
-      : undefined
+    const plan = await cluster.read(reads.releasePlan, { bookId: book.id, purchaseId, ...reach })
     return plan && { ...plan, currency: book.currency }
   }
   const answer = { purchaseId, bidderId: purchase.bidderId, released }
@@ -97,7 +89,6 @@ export async function holdPurchase(
   { held = true, ...why }: HttpBodyOf<'holdPurchase'>,
   book: BillingBookView,
 ): Promise<HttpAnswer> {
-  if (!(await isFeatureOn(call.cluster, 'held_lots'))) return featureOffAnswer('held_lots')
   if (held && why.reason === undefined) return invalid('reason: say why the lot must wait')
 
   const purchaseId = call.params['id'] ?? ''

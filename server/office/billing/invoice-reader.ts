@@ -23,7 +23,6 @@ import {
   type PayerView,
   reads,
 } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import {
   isTrustedWith,
   listPermissions,
@@ -187,11 +186,9 @@ async function describeViews(
   if (views.length === 0) return []
   const { cluster } = reader
   const isStaff = seesAll(reader, book)
-  const [issuer, staffNames, takesCards, takesWrittenOff] = await Promise.all([
+  const [issuer, staffNames] = await Promise.all([
     readIssuer(cluster),
     isStaff ? readStaffNames(cluster) : undefined,
-    reader.buildPayUrl !== undefined && isFeatureOn(cluster, 'cards'),
-    views.some(({ writtenOff }) => writtenOff) && isFeatureOn(cluster, 'one_position'),
   ])
   const howToPay = omit(issuer, ['name', 'address', 'taxId'])
   // The recipient's details are gone after the legal period, or were never known. The person may still have a record.
@@ -237,14 +234,14 @@ async function describeViews(
       const shown = disclose(reader, payer, recipient)
       const { email, name } = shown ?? disclose(reader, payer, current.get(view.bidderId)) ?? {}
       const position = readInvoicePosition(view)
-      const { toAsk: payable } = takesWrittenOff ? toPayerView(position) : position
-      const payUrl = takesCards && payable > 0 && view.payeeId === undefined && reader.buildPayUrl?.(view.id)
+      const { toAsk: payable } = toPayerView(position)
+      const payUrl = payable > 0 && view.payeeId === undefined && reader.buildPayUrl?.(view.id)
       const payee = supplier && disclose(reader, supplier, supplier.details)
       return {
         ...view,
         lines: addHolds(view.lines, held[at]),
         position,
-        ...(isStaff && { suggestedPayment: toPayerView(position).toAsk }),
+        ...(isStaff && { suggestedPayment: payable }),
         ...(payUrl && { payUrl }),
         bookId: book.id,
         ...(book.kind === 'sale' ? { saleId: book.id as SaleId } : { auctionId: book.id as AuctionId }),

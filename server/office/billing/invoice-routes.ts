@@ -14,7 +14,6 @@ import type {
   InvoicesIssuedBody,
 } from '../../../protocol/office/billing/invoices.ts'
 import { type BillingBookView, bookIdOfRecord, reads } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { may } from '../../engine/access/policy.ts'
 import { owns, subjectOf } from '../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
@@ -220,7 +219,7 @@ async function issueCreditNote(
     return invalid('part needs lineId, and lineId needs an amount')
   if (lineId !== undefined && bookIdOfRecord(lineId) !== found.book.id)
     return invalid('lineId must be a line of this invoice')
-  const seen = credited !== undefined && (await isFeatureOn(call.cluster, 'corrections')) && { credited }
+  const seen = credited !== undefined && { credited }
   const fields = onInvoice(call, found)
   const what = {
     ...(lines && { lineIds: lines }),

@@ -1,10 +1,9 @@
-import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import { afterAll, beforeAll, expect, test } from 'vitest'
 import { systemClock } from '../../../lib/runtime/clock.ts'
 import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
 import type { PurchaseRecord } from '../../../protocol/office/billing/purchases.ts'
 import { type Cluster, openSingleNode } from '../../../state-cluster/index.ts'
 import { NodeBench } from '../../../state-cluster/node/testing/nodes.ts'
-import * as features from '../../engine/access/features.ts'
 import { theServer } from '../../engine/access/policy.ts'
 import { TestHouse } from '../../testing/test-server.ts'
 import { readReceipt } from './documents/receipts.ts'
@@ -278,17 +277,6 @@ test('CONSIGN5: a payout is pointed out as a repeat, counts again on request, an
   expect(await must(path, { ...request, again: true })).toMatchObject({ balance: 200 })
   expect(await must(`${path}/${payout.id}/undo`, { reason })).toMatchObject({ balance: 600, paidOut: 400 })
   expect(await refusal(`${path}/${payout.id}/undo`, { reason })).toBe('state_changed')
-})
-
-test('until the feature is on, the server spreads a payment itself, and a retry adds nothing', async () => {
-  const sale = await openSale()
-  for (const amount of [1_000, 500]) await sale.bill('ann', amount)
-  const isOn = vi.spyOn(features, 'isFeatureOn').mockResolvedValue(false)
-  const request = { bidderId: 'ann', amount: 1_500, balance: 1_500, collect: true, ...cheque }
-  const paid = { status: 'paid', lines: [{ collectedAt: expect.any(Number) }] }
-  expect(await must(`${sale.path}/payments`, request)).toMatchObject({ invoices: [paid, paid] })
-  expect(await refusal(`${sale.path}/payments`, request)).toBe('balance_changed')
-  isOn.mockRestore()
 })
 
 test.each([

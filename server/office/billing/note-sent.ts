@@ -1,7 +1,6 @@
 /** Tells a book which of its documents were e-mailed, so that it sends them again after a correction. */
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import type { Cluster, Rejected } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { propose } from '../../engine/http/call-parts.ts'
 
 /**
@@ -13,7 +12,6 @@ export async function noteSent(
   bookId: string,
   sent: { readonly invoiceIds: readonly string[] } | { readonly consignorId: SubjectId },
 ): Promise<Rejected | undefined> {
-  if (!(await isFeatureOn(cluster, 'corrections'))) return undefined
   const command = { type: 'note_sent', bookId, invoiceIds: [], ...sent } as const
   const reply = await propose(cluster, cluster.groupOf(bookId as AuctionId), command)
   // A sale without billing records has no documents to correct.

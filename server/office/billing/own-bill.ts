@@ -21,7 +21,6 @@ import {
   reads,
   type SaleView,
 } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { capSum } from './capped-sums.ts'
 import { readIssuer } from './invoice-reader.ts'
 import { readSavedCards } from './provider-payments.ts'
@@ -73,9 +72,7 @@ export async function readBill({
   // A card payment would not reach a supplier.
   const isOwedToSupplier =
     book.kind === 'auction' && account.invoices.some(({ payeeId }) => payeeId !== undefined)
-  const isPayable = inBooks.writtenOff === 0 || (await isFeatureOn(cluster, 'one_position'))
-  const takesCard =
-    takesCards && isPayable && !isOwedToSupplier && balance > 0 && !findChargeFault(balance, currency)
+  const takesCard = takesCards && !isOwedToSupplier && balance > 0 && !findChargeFault(balance, currency)
   const isPending = account.invoices.some((one) => one.card?.status === 'pending')
   const { cardFee, collection } = sale?.terms ?? {}
   const feeCover =
@@ -91,7 +88,7 @@ export async function readBill({
     balance,
     unpaidCover,
     mayWinMore,
-    ...(own.isShared && (await isFeatureOn(cluster, 'one_position')) && { isShared: true }),
+    ...(own.isShared && { isShared: true }),
     settled: capSum(
       lines.reduce(
         (sum, { total }) => sum + BigInt(total),
@@ -163,7 +160,6 @@ function decideNextStep(bill: BillBody, billing: Billing, savedCard: SavedCard):
 
 /** Finds the book of a sale, a lot or a single item, if guests can have a bill in it. */
 export async function findBilledBook(cluster: Cluster, about: string): Promise<BillingBookView | undefined> {
-  if (!(await isFeatureOn(cluster, 'whole_gala'))) return undefined
   const { book } = await cluster.read(reads.billingBook, { bookId: bookIdOfAuction(about) })
   return book?.isDraft ? undefined : book
 }

@@ -12,9 +12,8 @@ import {
   type Reply,
   reads,
 } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
-import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
+import { jsonAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import { newRequestId } from '../../engine/http/derived-ids.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
@@ -37,12 +36,6 @@ export const linkPaddles = (cluster: Cluster, link: Link): Promise<Reply> =>
 
 const refuse = (reply: Rejected): HttpAnswer =>
   rejectionAnswer(reply, { details: { [reply.code]: explainLinkRefusal(reply) } })
-
-const featureOff = (): HttpAnswer =>
-  problemAnswer('not_found', {
-    detail:
-      'this needs the feature "one_account": the operator switches it on with `martillo house configure --upgrade`',
-  })
 
 /** Runs `change`, and invoices these people's bills again if it has credited an invoice of theirs. */
 export async function withNewInvoices(
@@ -75,7 +68,6 @@ export function linkHandlers(context: Context) {
   return {
     async linkPeople(call, { bidderId, dryRun, withId: intoId }, book) {
       const { cluster } = call
-      if (!(await isFeatureOn(cluster, 'one_account'))) return featureOff()
       if (bidderId === intoId) return refuse({ ok: false, code: 'terms_invalid', field: 'into' })
       const { intoPaddle, paddle, ...moved } = await cluster.read(reads.linkPreview, {
         bookId: book.id,
@@ -100,7 +92,6 @@ export function linkHandlers(context: Context) {
     },
     async unlinkPerson(call, _, book) {
       const { cluster, params } = call
-      if (!(await isFeatureOn(cluster, 'one_account'))) return featureOff()
       const named = params['subject'] as SubjectId
       const paddle = isId(named)
         ? await cluster.read(reads.paddle, { saleId: book.id as SaleId, bidderId: named })
@@ -122,7 +113,6 @@ export function linkHandlers(context: Context) {
 export async function endLinks(context: Context, call: Call, person: ResolvedPerson): Promise<void> {
   const personId = person.id
   const { cluster } = call
-  if (!(await isFeatureOn(cluster, 'one_account'))) return
   const subject = subjectOf(identityOf(call))
   for (const { id: saleId } of await readJoinedSales(cluster, person)) {
     const { linkedTo, linkedWith = [] } =
@@ -160,7 +150,6 @@ async function planJoin(
   request: Join,
 ): Promise<Link | Rejected | undefined> {
   const { cluster } = call
-  if (!(await isFeatureOn(cluster, 'one_account'))) return undefined
   const [from, into] = await readHolders(call, book, request)
   if (from === undefined || into?.status !== 'approved' || request.from === request.into) return undefined
   // A merge would pass the block on to the paddle that is kept.

@@ -3,7 +3,6 @@
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { SwapBody } from '../../../protocol/office/billing/links.ts'
 import { type BillingBookView, type Rejected, reads } from '../../../state-cluster/index.ts'
-import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
 import { may } from '../../engine/access/policy.ts'
 import { jsonAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
@@ -19,7 +18,6 @@ const readPreview = ({ cluster }: Call, { id: bookId }: BillingBookView, { paddl
 
 /** Whoever may not move the staff's entries must not leave them with the wrong guest either. */
 export async function needsRightToCorrect(call: Call, swap: Swap, book: BillingBookView): Promise<boolean> {
-  if (!(await isFeatureOn(call.cluster, 'moved_dates'))) return false
   const { entries = [] } = (await readPreview(call, book, swap)) ?? {}
   return swap.move.length > 0 || entries.some(({ isSinceArrival }) => isSinceArrival)
 }
@@ -43,7 +41,6 @@ const explain = (reply: Rejected): HttpAnswer =>
 export function swapHandlers(context: Parameters<typeof withNewInvoices>[0]) {
   return {
     async swapPaddles(call, swap, book) {
-      if (!(await isFeatureOn(call.cluster, 'moved_dates'))) return featureOffAnswer('moved_dates')
       const { dryRun, ...fields } = swap
       if (swap.paddle === swap.withPaddle) return explain({ ok: false, code: 'terms_invalid' })
       let preview = await readPreview(call, book, swap)

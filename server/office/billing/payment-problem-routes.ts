@@ -27,7 +27,6 @@ import { readUnsentRefunds } from './cards/unsent-refunds.ts'
 import { addOtherDebts } from './customers/debtors.ts'
 import { onBook, proposeToBook } from './find-book.ts'
 import { disclose, readRecipients } from './invoice-reader.ts'
-import { areCardsOn } from './provider-payments.ts'
 
 export const paymentProblemHandlers = (context: {
   readonly cards: Cards | undefined
@@ -45,7 +44,7 @@ async function listProblems(call: Call, bookId?: string): Promise<HttpAnswer> {
   const books = new Map<string, BillingBookView | undefined>()
   const found: PaymentProblemView[] = []
   const groups = bookId === undefined ? cluster.groups : [cluster.groupOf(bookId as AuctionId)]
-  for (const groupId of (await areCardsOn(cluster)) ? groups : []) {
+  for (const groupId of groups) {
     if (found.length > paymentProblemsMax) break
     const pages = iteratePages((after: string = '') =>
       cluster.read(reads.paymentProblems, { groupId, after, ...compact({ bookId }) }),
@@ -117,7 +116,7 @@ async function resolveProblem(
 ): Promise<HttpAnswer> {
   const problemId = call.params['id'] ?? ''
   const id = bookIdOfRecord(problemId)
-  if (id === undefined || !(await areCardsOn(call.cluster))) return problemAnswer('not_found')
+  if (id === undefined) return problemAnswer('not_found')
 
   const refundedId = await findRefundedPayer(call, id, problemId)
   const reply = await proposeToBook(call, {

@@ -4,10 +4,9 @@
  * Source: docs/reference/billing.md.
  */
 
-import { randomUUID } from 'node:crypto'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
-import type { RequestId, SaleId, SubjectId } from '../../../protocol/ids.ts'
+import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
 import type {
   AccountPaidBody,
   InvoiceBody,
@@ -25,7 +24,6 @@ import {
   type Reply,
   reads,
 } from '../../../state-cluster/index.ts'
-import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
 import { theServer } from '../../engine/access/policy.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
 import type { ServerConfig } from '../../engine/config.ts'
@@ -51,7 +49,6 @@ export interface PaymentContext {
 }
 
 type Found = Resources['invoice']
-type PayAccount = Extract<Command, { readonly type: 'pay_account' }>
 type Undoing = Pick<
   Extract<Command, { readonly type: 'undo_payment' }>,
   'cause' | 'reason' | 'uncollects' | 'toPayerId' | 'toInvoiceId' | 'keepsCredit'
@@ -63,8 +60,6 @@ export function paymentHandlers(context: PaymentContext) {
   return {
     async recordPayment(call, { paidBy, ...body }, found) {
       const partner = paidBy !== undefined && paidBy !== found.invoice.bidderId && { paidBy }
-      if (partner && !(await isFeatureOn(call.cluster, 'one_position')))
-        return featureOffAnswer('one_position')
       const tender = await readTender(context, call, body)
       return tender === undefined
         ? badDay()
@@ -124,9 +119,7 @@ async function recordRefund(
 ): Promise<HttpAnswer> {
   const day = await readDay(context, call, paidOn)
   if (day === undefined) return badDay('paidOn')
-  const isTraced = (overpay || paymentId !== undefined) && (await isFeatureOn(call.cluster, 'traced_money'))
-  if (overpay && !isTraced) return featureOffAnswer('traced_money')
-  const origin = isTraced && listPaymentIds(found.invoice).find((id) => id === paymentId)
+  const origin = listPaymentIds(found.invoice).find((id) => id === paymentId)
   const options = {
     ...(again && { again }),
     ...(overpay && { overpays: overpay }),
@@ -228,7 +221,7 @@ async function payAccount(
   const before = await readPayable(call, book, payerId)
   const isPartner = paidBy !== payerId && (await isOnPaddle(call, book, payerId, paidBy))
   if (!isPartner && paidBy !== payerId && paidBy !== bidderId) return notAPartner()
-  const partner = isPartner && (await isFeatureOn(call.cluster, 'one_answer')) && { paidBy }
+  const partner = isPartner && { paidBy }
   const command = {
     type: 'pay_account',
     ...onBook(call, book),
@@ -237,47 +230,12 @@ async function payAccount(
     ...tender,
     ...partner,
   } as const
-  const reply = await ((await isFeatureOn(call.cluster, 'corrections'))
-    ? proposeToBook(call, command)
-    : payOneByOne(call, command, before))
+  const reply = await proposeToBook(call, command)
   const invoices = await readPayable(call, book, payerId)
   if (!reply.ok) return explainMoney(reply, 'payment', invoices)
   const repeated = isRepeat(reply, before)
   const paid = { paymentId: readRecordId(reply), invoices, balance: sumBalances(invoices) }
   return jsonAnswer(201, { ...paid, ...(repeated && { repeated }) } satisfies AccountPaidBody)
-}
-
-/**
- * Keeps the checkout desk working until the operator switches `corrections` on. Only the first part has the request's id and
- * its plain reference, so a retry stops there.
- */
-async function payOneByOne(
-  call: Call,
-  command: PayAccount,
-  invoices: readonly InvoiceBody[],
-): Promise<Reply> {
-  const { amount, balance, bookId, operator, reference, subject } = command
-  const owed = sumBalances(invoices)
-  if ((balance ?? owed) !== owed) return { ok: false, code: 'balance_changed' }
-  const further = () => ({ bookId, operator, subject, requestId: randomUUID() as RequestId })
-  let first: Reply | undefined
-  let rest = amount > owed ? 0 : amount
-  for (const { balance, id: invoiceId, number } of invoices) {
-    const part = { invoiceId, balance, amount: Math.min(rest, balance), kind: 'payment' } as const
-    if (part.amount <= 0) continue
-    const own = first && {
-      ...further(),
-      ...(reference && { reference: `${reference.slice(0, 90)} (${number})` }),
-    }
-    const reply = await proposeToBook(call, { ...command, ...own, ...part, type: 'record_payment' })
-    if (!reply.ok || isRepeat(reply, invoices)) return reply
-    first ??= reply
-    rest -= part.amount
-  }
-  if (command.collects && amount === owed)
-    for (const { id: invoiceId } of invoices)
-      await proposeToBook(call, { type: 'record_collection', ...further(), invoiceId, isCollected: true })
-  return first ?? { ok: false, code: 'over_balance' }
 }
 
 const undoFaults = {

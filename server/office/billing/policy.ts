@@ -4,7 +4,6 @@ import type { SalePermission } from '../../../protocol/http/permissions.ts'
 import { type AuctionId, isId, type SubjectId } from '../../../protocol/ids.ts'
 import type { PaperKind } from '../../../protocol/office/billing/giving-terms.ts'
 import type { BillingBookView } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { findReserveEditFault } from '../../engine/access/hidden-reserve.ts'
 import { may, type Principal } from '../../engine/access/policy.ts'
 import { type Rules, refuseRole, refuseStaff, type Verdict } from '../../engine/access/rules.ts'
@@ -80,13 +79,12 @@ export const billingRules: Rules = {
       ? undefined
       : refuseRole('your jobs do not include consignors: ask a manager'),
   async linkPeople(call, { bidderId, withId: intoId }, { id: bookId }) {
-    if (!(await isFeatureOn(call.cluster, 'one_account'))) return undefined
     const refusal = await refuseLinking(call.cluster, identityOf(call), { bookId, bidderId, intoId })
     return refusal && refuseStaff(explainLinkRefusal(refusal))
   },
   async unlinkPerson(call, _, { id: bookId }) {
     const bidderId = call.params['subject'] as SubjectId
-    if (!isId(bidderId) || !(await isFeatureOn(call.cluster, 'one_account'))) return undefined
+    if (!isId(bidderId)) return undefined
     const refusal = await refuseUnlinking(call.cluster, identityOf(call), { bookId, bidderId })
     return refusal && refuseStaff(explainLinkRefusal(refusal))
   },

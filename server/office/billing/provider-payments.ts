@@ -10,12 +10,12 @@
  *    lib/stripe/recovery.ts has the rules for Stripe.
  *
  * Refunds work in the same way, from `beginRefund`. Every function can be called again with the same arguments. Each rejects with
- * `ClusterError` if the cluster cannot decide now, and with `CardsOffError` until an upgraded deployment has the feature on.
+ * `ClusterError` if the cluster cannot decide now.
  * Source: docs/internals/spec.md CARD1 to CARD9.
  */
 
 import { iteratePages } from '../../../lib/runtime/read-pages.ts'
-import { type AuctionId, type GroupId, isId, type SubjectId } from '../../../protocol/ids.ts'
+import { type AuctionId, isId, type SubjectId } from '../../../protocol/ids.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import { type PaymentProvider, providerReasonLengthMax } from '../../../protocol/office/billing/card-terms.ts'
 import type { PaymentMethod } from '../../../protocol/office/billing/invoice-terms.ts'
@@ -26,7 +26,6 @@ import {
   ClusterError,
   type Command,
   compact,
-  featureNameOf,
   type ProviderPaymentView,
   packedLotsLength,
   packLots,
@@ -40,14 +39,6 @@ import { hasUnagreedDebt } from './unagreed-debts.ts'
 
 export type BillingCluster = Pick<Cluster, 'groupOf' | 'groups' | 'propose' | 'read'>
 type Metadata = Readonly<Record<string, string>>
-
-export class CardsOffError extends Error {
-  constructor() {
-    super(
-      'this needs the feature "cards": the operator switches it on with `martillo house configure --upgrade`',
-    )
-  }
-}
 
 /** An attempt or a refund, with what to send to the provider. Both stay the same for as long as the record exists. */
 type Keyed<View> = View & { readonly key: string; readonly metadata: Metadata }
@@ -114,30 +105,7 @@ async function send<Type extends Extract<Reply, { ok: true }>['type']>(
   const groupId = cluster.groupOf(command.bookId as AuctionId)
   const reply = await cluster.propose(groupId, command)
   if (reply.ok && reply.type === type) return reply as Extract<Reply, { readonly type: Type }>
-  if (!(await areCardsOn(cluster))) throw new CardsOffError()
   throw new ClusterError('unavailable', `${command.type} got the reply ${reply.ok ? reply.type : reply.code}`)
-}
-
-/** Whether every group has the feature. */
-export async function areCardsOn(cluster: BillingCluster): Promise<boolean> {
-  const all = await Promise.all(cluster.groups.map((groupId) => cluster.read(reads.cardsOn, { groupId })))
-  return all.every(Boolean)
-}
-
-/** Whether a group records the mode of payments and cards. Until it does, they are recorded without one. */
-export async function areModesOn(cluster: BillingCluster, groupId: GroupId): Promise<boolean> {
-  const { features } = await cluster.read(reads.house, { groupId })
-  return features.map(featureNameOf).includes('payment_modes')
-}
-
-async function fitMode<Fields extends { readonly livemode?: boolean | undefined }>(
-  cluster: BillingCluster,
-  bookId: string,
-  fields: Fields,
-): Promise<Fields> {
-  const { livemode, ...rest } = fields
-  const fits = livemode === undefined || (await areModesOn(cluster, cluster.groupOf(bookId as AuctionId)))
-  return fits ? fields : (rest as Fields)
 }
 
 const shorten = (reason: string | undefined): string | undefined =>
@@ -154,7 +122,7 @@ export interface NewCharge {
   readonly hasLooked?: boolean | undefined
   /** Asks for all of the payer's open invoices in the book. */
   readonly isWholeBill?: true | undefined
-  /** Asks for no more than this. It needs the feature `one_position`. */
+  /** Asks for no more than this. */
   readonly part?: number | undefined
   readonly by?: SubjectId | undefined
 }
@@ -250,7 +218,7 @@ export async function recordProviderPayment(
 ): Promise<{ readonly isNew: boolean; readonly payment: ProviderPaymentView }> {
   const { bookId, lots = '', provider, method = provider === 'staff' ? 'transfer' : 'card' } = report
   const fields = compact({
-    ...(await fitMode(cluster, bookId, report)),
+    ...report,
     method,
     lots: typeof lots === 'string' ? lots : packLots(bookId, lots),
   })
@@ -273,7 +241,7 @@ export interface NewRefund extends OnPayment {
   readonly amount?: Amount | undefined
   /** The invoice's balance as the cashier saw it. */
   readonly balance?: number | undefined
-  /** The invoice that the cashier has open. It needs the feature `traced_money`. */
+  /** The invoice that the cashier has open. */
   readonly invoiceId?: string | undefined
   readonly by?: SubjectId | undefined
 }
@@ -358,7 +326,7 @@ export async function saveCard(
     type: 'save_card',
     bookId,
     payerId,
-    ...(card && { card: await fitMode(cluster, bookId, card) }),
+    ...(card && { card }),
   } as const
   await send(cluster, command, 'done')
   return card === undefined || (await readSavedCards(cluster, bookId, [payerId])).has(payerId)
@@ -366,8 +334,7 @@ export async function saveCard(
 
 /** Forgets a card that cannot be charged. A paddle that was approved for its card waits for another. */
 export async function revokeCard(cluster: BillingCluster, bookId: string, payerId: SubjectId): Promise<void> {
-  const asksAgain = (await areModesOn(cluster, cluster.groupOf(bookId as AuctionId))) || undefined
-  await send(cluster, { type: 'save_card', bookId, payerId, ...compact({ asksAgain }) }, 'done')
+  await send(cluster, { type: 'save_card', bookId, payerId, asksAgain: true }, 'done')
 }
 
 /** What a bidder and staff see of a saved card. */
@@ -379,7 +346,6 @@ export async function readCardsOf(
   cluster: BillingCluster,
   person: ResolvedPerson,
 ): Promise<(readonly [string, SavedCardView])[]> {
-  if (!(await areCardsOn(cluster))) return []
   const all = person.ids.flatMap((personId) =>
     cluster.groups.map((groupId) => cluster.read(reads.cardsOfPerson, { groupId, personId })),
   )

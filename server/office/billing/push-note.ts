@@ -26,7 +26,6 @@ import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import { formatMoney } from '../../../protocol/values/local-formats.ts'
 import { type BuyerView, type Cluster, type OutboxEntry, reads } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import type { OutboxFacts } from '../../engine/jobs/outbox-facts.ts'
 import type { OutboxContext } from '../../engine/jobs/published-entries.ts'
 import type { PushCorrection } from '../../engine/jobs/publisher.ts'
@@ -103,7 +102,7 @@ export async function writePushNote(
   if (auction === undefined || told === undefined) return { site: links.baseUrl }
   if (told !== 'won') return await writeNote(cluster, links, auction, recipient, { told })
 
-  // Until the feature `one_answer` is on, only the notification has the price of one of several buyers.
+  // In a lot that sold before `one_answer`, only the notification has the price of one of several buyers.
   const { price = data.price } = await readStanding(cluster, auction, recipient)
   return await writeNote(cluster, links, auction, recipient, { told, ...(price !== undefined && { price }) })
 }
@@ -224,8 +223,6 @@ export async function* listPushCorrections(
 
   for await (const { buyer, readerId } of listSubscribers(listReaders(context, entry, cause), facts)) {
     const onlyCorrects = !changesWin(cause) || readerId !== entry.recipient
-    if (onlyCorrects && !(await isFeatureOn(cluster, 'right_phone'))) continue
-
     for (const auctionId of isAboutSale(cause) ? listPushedLots(buyer, about) : [about]) {
       const auction = await facts.auction(auctionId)
       const says = auction && (await chooseWord(cluster, cause, auction, buyer.id))

@@ -18,7 +18,6 @@ import {
   type PayerView,
   reads,
 } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 
 export const readInvoicePosition = ({
   balance,
@@ -35,7 +34,7 @@ export const readDueDeposits = async (
   cluster: Cluster,
   bookId: string,
 ): Promise<readonly { readonly payer: PayerView; readonly amount: number }[]> =>
-  (await isFeatureOn(cluster, 'one_position')) ? cluster.read(reads.dueDeposits, { bookId }) : []
+  await cluster.read(reads.dueDeposits, { bookId })
 
 export const sumDueDeposits = async (cluster: Cluster, bookId: string): Promise<number> =>
   (await readDueDeposits(cluster, bookId)).reduce((sum, { amount }) => addCapped(sum, amount), 0)

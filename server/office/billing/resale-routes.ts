@@ -25,7 +25,6 @@ import {
   type Reply,
   reads,
 } from '../../../state-cluster/index.ts'
-import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
 import { owns, subjectOf } from '../../engine/auth/caller.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
@@ -277,7 +276,6 @@ async function sellSecond(
   { accepted, expiresInMs = offerDurationMsDefault, ...body }: HttpBodyOf<'sellSecond'>,
 ): Promise<HttpAnswer> {
   if (!isId(idOf(call))) return problemAnswer('auction_not_found')
-  if (!(await isFeatureOn(call.cluster, 'whole_gala'))) return featureOffAnswer('whole_gala')
   const reply = await proposeToBook(call, {
     type: 'offer_second',
     ...onBook(call, book),

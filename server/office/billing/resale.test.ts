@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest'
 import type { AuctionId } from '../../../protocol/ids.ts'
-import { featureNumberOf } from '../../../state-cluster/index.ts'
 import { ann, bob, house, openOneHouse, seller } from '../../testing/one-house.ts'
 import { readPurchases } from './find-book.ts'
 import { offerSecondChance, relistUnpaid } from './resale.ts'
@@ -103,17 +102,4 @@ test('the automatic second chance and relisting count once, however often they r
   expect((await get(`/auctions/${lot}`)).body).toMatchObject({ status: 'passed', relistedAs: again })
   expect(await live()).toEqual([])
   expect((await post(`/auctions/${lot}/relist`)).body['detail']).toBe('the lot has been listed again')
-})
-
-test('until the feature is on, an exemption is refused as a whole', async () => {
-  const { sale } = await sellToBob()
-  const { group } = house.cluster.state
-  group.features = group.features.filter((feature) => feature !== featureNumberOf('invoices'))
-  const refused = await post(`/sales/${sale}/paddles`, {
-    bidderId: 'ann',
-    status: 'refused',
-    taxExempt: true,
-  })
-  expect(refused.body['detail']).toContain('--upgrade')
-  expect((await get(`/sales/${sale}/paddle`, ann)).body['status']).toBe('approved')
 })

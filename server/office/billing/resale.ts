@@ -11,7 +11,6 @@ import {
   bookIdOfRecord,
   type Cluster,
   type Command,
-  featureNameOf,
   type OfferView,
   type Rejected,
   type Reply,
@@ -93,17 +92,14 @@ async function actAsSeller(
   cluster: Cluster,
   bookId: string,
   ...step: readonly (string | number)[]
-): Promise<Sender & { readonly isAutomatic?: true }> {
+): Promise<Sender & { readonly isAutomatic: true }> {
   const { book } = await cluster.read(reads.billingBook, { bookId })
-  // Groups switch a feature on one after another, and a refusal would lose the step.
-  const { features } = await cluster.read(reads.house, { groupId: cluster.groupOf(bookId as AuctionId) })
-  const isOn = features.map(featureNameOf).includes('held_lots')
   return {
     bookId,
     subject: book?.sellerId as SubjectId,
     operator: false,
     requestId: deriveRequestId(...step),
-    ...(isOn && { isAutomatic: true }),
+    isAutomatic: true,
   }
 }
 

@@ -15,7 +15,6 @@ import {
   reads,
   type SaleView,
 } from '../../../state-cluster/index.ts'
-import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
 import { owns, subjectOf } from '../../engine/auth/caller.ts'
 import { expireAfter } from '../../engine/dependencies.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
@@ -30,7 +29,7 @@ import { proposeToBook } from './find-book.ts'
 import { type Issuer, issueInvoices } from './issue-invoices.ts'
 import { LatestBills } from './latest-bills.ts'
 import { type BillRequest, findBilledBook, isBeyondCharging, readBill } from './own-bill.ts'
-import { areCardsOn, describeCard, readSavedCards } from './provider-payments.ts'
+import { describeCard, readSavedCards } from './provider-payments.ts'
 import { readInvoicePosition } from './read-position.ts'
 
 interface Context extends Pick<Issuer, 'config'> {
@@ -56,7 +55,6 @@ async function listBills(context: Context, call: Call<HttpQueryOf<'bills'>>): Pr
   const { cluster, params } = call
   const subject = subjectOf(identityOf(call))
   if (!owns(call.identity, params['id'])) return problemAnswer('not_found')
-  if (!(await isFeatureOn(cluster, 'whole_gala'))) return featureOffAnswer('whole_gala')
 
   if (call.query.about !== undefined) {
     const book = await findBilledBook(cluster, call.query.about)
@@ -109,7 +107,7 @@ function findEndMs({ madeMs, terms }: SaleView): number {
 async function listCardSales(context: Context, call: Call, person: ResolvedPerson): Promise<CardSaleBody[]> {
   const { cluster } = call
   const bidderId = subjectOf(identityOf(call))
-  if (context.cards === undefined || !(await areCardsOn(cluster))) return []
+  if (context.cards === undefined) return []
   const found: CardSaleBody[] = []
   for (const sale of await readJoinedSales(cluster, person)) {
     const { id, stage, terms } = sale
@@ -143,8 +141,6 @@ async function checkOut(
   book: BillingBookView,
   body: HttpBodyOf<'checkOut'>,
 ): Promise<HttpAnswer> {
-  if (!(await isFeatureOn(call.cluster, 'whole_gala'))) return featureOffAnswer('whole_gala')
-
   const result = await invoiceBill(context, call, requestOwnBill(context, call, book), body)
   if (result.type === 'rejected') return rejectionAnswer(result.rejection)
   if (result.type === 'refused') return problemAnswer(result.code, { detail: refusals[result.code] })

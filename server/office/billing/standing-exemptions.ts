@@ -6,7 +6,6 @@
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import { type Cluster, type Command, type Rejected, reads } from '../../../state-cluster/index.ts'
-import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import { actorOf, invalid } from '../../engine/http/call-parts.ts'
 import type { Handlers } from '../../engine/http/route.ts'
@@ -43,8 +42,6 @@ async function sendDecisions(
 
 /** Gives a merged person the latest decisions about any of their records. Idempotent. */
 export async function mergeExemptions(cluster: Cluster, person: ResolvedPerson): Promise<void> {
-  if (!(await isFeatureOn(cluster, 'timed_sales'))) return
-
   for (const personId of [person.id, ...person.mergedIds]) {
     const decisions = await cluster.read(reads.standingExemptions, { personId })
     if (decisions.length > 0) await sendDecisions(cluster, person, decisions)
@@ -68,7 +65,6 @@ export function exemptionHandlers({ cluster, intents, readAuctionTime }: Exempti
 
   return {
     async setStandingExemption(call, { bidderId: personId, taxExempt: isExempt }, book) {
-      if (!(await isFeatureOn(call.cluster, 'timed_sales'))) return featureOffAnswer('timed_sales')
       if (isPractice(book.id)) return invalid('a practice sale cannot change the tax in other sales')
       const paddle = await call.cluster.read(reads.paddle, { saleId: book.id as SaleId, bidderId: personId })
       if (paddle === undefined)

@@ -13,7 +13,6 @@ import type { PayoutRecordedBody, StatementBody } from '../../../protocol/office
 import { type OperationId, operations } from '../../../protocol/operations/index.ts'
 import { formatMoney } from '../../../protocol/values/local-formats.ts'
 import { type BillingBookView, bookIdOfRecord, limits, type Rejected } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { theServer } from '../../engine/access/policy.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
@@ -184,13 +183,11 @@ async function settle(call: Call, book: BillingBookView): Promise<HttpAnswer> {
     })
   const by = subjectOf(identityOf(call))
   const due = statements.filter(({ isChanged, settledAt }) => settledAt === undefined || isChanged)
-  const series = (await isFeatureOn(call.cluster, 'customer_accounts')) && {
-    groupId: call.cluster.groupOf(book.id as AuctionId),
-  }
+  const groupId = call.cluster.groupOf(book.id as AuctionId)
   const replies = await pLimit(settlementsAtOnce).map(due, ({ consignorId }) =>
     proposeToBook(call, {
       type: 'settle_statement',
-      ...series,
+      groupId,
       bookId: book.id,
       consignorId,
       salt: randomBytes(16).toString('hex'),

@@ -4,13 +4,7 @@
  * Source: docs/internals/spec.md SELLER10.
  */
 import type { SubjectId } from '../../../protocol/ids.ts'
-import {
-  type BillingBookView,
-  type Cluster,
-  ClusterError,
-  type EnteredView,
-  reads,
-} from '../../../state-cluster/index.ts'
+import { type BillingBookView, type Cluster, type EnteredView, reads } from '../../../state-cluster/index.ts'
 import { readStanding } from '../directory/seller-standings.ts'
 
 type Reader = Pick<Cluster, 'groups' | 'read'>
@@ -22,13 +16,7 @@ export async function readEnteredBySeller(
   payerId?: SubjectId,
 ): Promise<readonly EnteredView[]> {
   if ((await readStanding(cluster, sellerId)) !== 'independent') return []
-  try {
-    return await cluster.read(reads.enteredBySeller, { bookId, ...(payerId && { payerId }) })
-  } catch (error) {
-    // Fallback for release 0.11.0, whose state nodes lack the read.
-    if (error instanceof ClusterError && error.code === 'unsupported') return []
-    throw error
-  }
+  return await cluster.read(reads.enteredBySeller, { bookId, ...(payerId && { payerId }) })
 }
 
 /** Whether a charge of this purchase, or of this invoice, would collect such a debt. */

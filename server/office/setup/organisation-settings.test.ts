@@ -1,5 +1,4 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { featureNumberOf } from '../../../state-cluster/index.ts'
 import { TestHouse } from '../../testing/test-server.ts'
 
 let house: TestHouse
@@ -26,7 +25,7 @@ test('organisation settings are set, kept by other changes, and removed', async 
   expect(removed.body['settings']).toEqual(before)
 })
 
-test('invoice details are set and removed, and need their own feature', async () => {
+test('invoice details are set and removed', async () => {
   const before = (await configure({ outageThresholdMs: 900 })).body['settings']
   const details = {
     address: '12 Mill Lane\nLittleton',
@@ -38,13 +37,9 @@ test('invoice details are set and removed, and need their own feature', async ()
   expect((await configure({ outageThresholdMs: 900 })).body['settings']).toMatchObject(details)
   const none = { address: '', taxId: '', contactEmail: '', paymentInstructions: '' }
   expect((await configure(none)).body['settings']).toEqual(before)
-  const { group } = house.cluster.state
-  group.features = group.features.filter((feature) => feature !== featureNumberOf('invoices'))
-  expect((await configure(details)).body['detail']).toContain('--upgrade')
-  expect((await configure({ ...none, organisationName: 'Friends' })).status).toBe(200)
 })
 
-test('the logo, colour and currency are public, apply to new sales, and need their own feature', async () => {
+test('the logo, colour and currency are public, and apply to new sales', async () => {
   const before = (await configure({ outageThresholdMs: 900 })).body['settings']
   const site = { logo: '/pictures/uploads/logo.png', colour: '#7a1f5c', currency: 'GBP' }
   const currencyOf = async (body: object) =>
@@ -57,10 +52,6 @@ test('the logo, colour and currency are public, apply to new sales, and need the
   const none = { logo: '', colour: '', currency: '' }
   expect((await configure(none)).body['settings']).toEqual(before)
   expect(await currencyOf({})).toBe('USD')
-  const { group } = house.cluster.state
-  group.features = group.features.filter((feature) => feature !== featureNumberOf('sale_day'))
-  expect((await configure(site)).body['detail']).toContain('--upgrade')
-  expect((await configure({ ...none, organisationName: 'Friends' })).status).toBe(200)
 })
 
 test.each([
@@ -78,14 +69,4 @@ test.each([
     status,
     body: { detail: expect.stringMatching(detail) },
   })
-})
-
-test('an upgraded deployment asks for the feature first, and other settings still change', async () => {
-  const { group } = house.cluster.state
-  group.features = group.features.filter((feature) => feature !== featureNumberOf('people'))
-  expect(await configure({ timeZone: 'UTC' })).toMatchObject({
-    status: 422,
-    body: { detail: expect.stringContaining('--upgrade') },
-  })
-  expect((await configure({ outageThresholdMs: 900 })).status).toBe(200)
 })

@@ -8,7 +8,6 @@ import { isLiveKey } from '../../../lib/stripe/settings.ts'
 import { findTextAccount, textDefaults } from '../../../lib/texts/settings.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { SetupPart, SetupStatus } from '../../../protocol/office/setup.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 import type { BackupContext } from '../../engine/deployment/backup-routes.ts'
 import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
@@ -54,12 +53,7 @@ export function setupHandlers(context: SetupContext) {
   return {
     showSetup,
     setUpMail: (_, body) => change('mail', (office) => office.setUpMail(body)),
-    setUpTexts: ({ cluster }, body) =>
-      change('texts', async (office) => {
-        if (!(await isFeatureOn(cluster, 'text_messages')))
-          throw new SetupRefusal('Finish the upgrade first, under Administration.')
-        await office.setUpTexts(body)
-      }),
+    setUpTexts: (_, body) => change('texts', (office) => office.setUpTexts(body)),
     setUpCards: (_, body) => change('cards', (office) => office.setUpCards(body)),
     setUpBackup: (_, body) => change('backup', (office) => office.setUpBackup(body)),
     turnOffSetup: (_, { part }) => change(part, (office) => office.turnOff(part)),

@@ -7,7 +7,7 @@ import { StripeAdapter } from '../../../lib/stripe/adapter.ts'
 import { readPurchases } from '../../../server/index.ts'
 import { MemoryCluster } from '../../../server/testing/memory-cluster.ts'
 import { TestHouse } from '../../../server/testing/test-server.ts'
-import { featureNumberOf, knownFeatures } from '../../../state-cluster/index.ts'
+import { knownFeatures } from '../../../state-cluster/index.ts'
 import { read } from '../../../tests/chaos/audit-orders.ts'
 import { testCards } from '../../../tests/support/stripe/account.ts'
 import { FakeStripe, type StripeRequest } from '../../../tests/support/stripe/fake-stripe.ts'
@@ -26,9 +26,9 @@ const patience = { timeout: 90_000, interval: 100 }
 const charges = { premium: [{ from: 0, basisPoints: 2_500 }], taxBasisPoints: 2_000, taxOn: 'premium' }
 const terms = { title: 'A clock', openingBid: 10_000, durationMs: 3_600_000 }
 
-async function openHouse({ isRestored = false, features = knownFeatures } = {}) {
+async function openHouse({ isRestored = false } = {}) {
   const cluster = new MemoryCluster(clock)
-  cluster.state.group.features = features
+  cluster.state.group.features = knownFeatures
   const house = await TestHouse.openOn(cluster)
   onTestFinished(() => house.close())
   const { operatorToken } = house
@@ -251,18 +251,16 @@ describe.skipIf(!hasPostgres)('orders and the books', () => {
     expect(['ann', 'bob'].map(bank.moves)).toEqual([[13_000], []])
   })
 
-  test('AFTER24 orders work while the features are off, and are reported once they are on', async () => {
-    const features = knownFeatures.filter(
-      (one) => one !== featureNumberOf('invoices') && one !== featureNumberOf('cards'),
-    )
-    const house = await openHouse({ features })
+  test('AFTER24 a payment that was taken without the books is reported to them later', async () => {
+    const house = await openHouse()
     const bank = openBank()
-    const { expectOrders } = await start(house, { parties: { payments: bank.party } })
+    const parties = { payments: bank.party }
+    const early = await start(house, { parties, books: undefined })
     const { invoice, lot, purchases } = await house.sell({ ann: 10_000 })
-    await expectOrders(lot, { ...delivered, total: 13_000 })
-    house.cluster.state.group.features = knownFeatures
-    // Purchases are derived at the start of a log entry.
-    await house.openLot({})
+    await early.expectOrders(lot, { ...delivered, total: 13_000 })
+    await early.stop()
+
+    await start(house, { parties }, false)
     await vi.waitFor(async () => {
       const [purchase] = await purchases()
       expect(purchase).toMatchObject({ payment: 'paid' })

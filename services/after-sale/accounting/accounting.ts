@@ -5,7 +5,6 @@
  */
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import {
-  areCardsOn,
   beginCharge,
   beginRefund,
   readAddressVersions,
@@ -20,7 +19,7 @@ import {
 } from '../../../server/index.ts'
 import { bookIdOfAuction, type Cluster } from '../../../state-cluster/index.ts'
 import type { KeptPayment, OrderAccounting } from '../books/books.ts'
-import { readChanges, readCommonFeatures, readReadiness } from './changes.ts'
+import { readChanges, readReadiness } from './changes.ts'
 import { recordShipment, repeatShipment } from './shipments.ts'
 import { findBook, findFirstPurchaseId, readSoldLot } from './sold-lots.ts'
 import { describeStanding } from './standing.ts'
@@ -71,10 +70,10 @@ async function recordPayment(
 }
 
 export function connectBooks(cluster: Cluster): OrderAccounting {
-  /** Refreshed with every `readChanges`, because a restore can switch a feature off again. */
+  /** Refreshed with every `readChanges`, because a restore can bring back sales that are not purchases yet. */
   let isReady = false
-  const checkReadiness = async (): Promise<'off' | 'later' | 'ready'> => {
-    const readiness = (await areCardsOn(cluster)) ? await readReadiness(cluster) : 'off'
+  const checkReadiness = async (): Promise<'later' | 'ready'> => {
+    const readiness = await readReadiness(cluster)
     isReady = readiness === 'ready'
     return readiness
   }
@@ -90,11 +89,7 @@ export function connectBooks(cluster: Cluster): OrderAccounting {
       return firstId && lot ? await describeStanding(cluster, named, firstId, lot) : { status: 'missing' }
     },
 
-    beginCharge: async ({ part, ...charge }) =>
-      beginCharge(cluster, {
-        ...charge,
-        part: (await readCommonFeatures(cluster)).includes('one_position') ? part : undefined,
-      }),
+    beginCharge: (charge) => beginCharge(cluster, charge),
     recordAttempt: (report) => recordAttempt(cluster, report),
 
     recordPayment: (report) => recordPayment(cluster, report),

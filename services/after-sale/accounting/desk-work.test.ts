@@ -6,7 +6,7 @@ import { createMetrics } from '../../../lib/runtime/metrics.ts'
 import { startServices } from '../../../lib/runtime/services.ts'
 import { MemoryCluster } from '../../../server/testing/memory-cluster.ts'
 import { TestHouse } from '../../../server/testing/test-server.ts'
-import { featureNumberOf, knownFeatures } from '../../../state-cluster/index.ts'
+import { knownFeatures } from '../../../state-cluster/index.ts'
 import { type Desk, localDesk, startAfterSale } from '../index.ts'
 import { partyOf, type Reply } from '../kit/party.ts'
 import { hasPostgres, testPostgres } from '../testing/postgres.ts'
@@ -25,9 +25,9 @@ const until = (read: () => Promise<unknown>, expected: object) =>
 type Postgres = Awaited<ReturnType<typeof testPostgres>>
 type Warehouse = Awaited<ReturnType<typeof openWarehouse>>
 
-async function openWarehouse(postgres: Postgres, hasProviders: boolean, features = knownFeatures) {
+async function openWarehouse(postgres: Postgres, hasProviders: boolean) {
   const cluster = new MemoryCluster(clock)
-  cluster.state.group.features = features
+  cluster.state.group.features = knownFeatures
   let desk: Desk | undefined
   const house = await TestHouse.openOn(cluster, { orderDesk: () => desk })
 
@@ -148,8 +148,7 @@ describe.skipIf(!hasPostgres)('orders follow the desk', () => {
   let manual: Warehouse
   beforeAll(async () => {
     const postgres = await testPostgres()
-    const features = knownFeatures.filter((one) => one !== featureNumberOf('lot_handovers'))
-    automatic = await openWarehouse(postgres, true, features)
+    automatic = await openWarehouse(postgres, true)
     manual = await openWarehouse(postgres, false)
   })
   afterAll(async () => {
@@ -158,7 +157,7 @@ describe.skipIf(!hasPostgres)('orders follow the desk', () => {
   const delivered = { state: 'delivered' }
   const once = ['taking 13000', 'preparing 13000', 'delivering 13000']
 
-  test('AFTER34 a higher price holds a lot even before the feature is on, and its delivery is recorded afterwards', async () => {
+  test('AFTER34 a higher price holds a lot, and its delivery is recorded once it is paid', async () => {
     const sold = await sell(automatic, { stopAt: 'preparing' })
     await sold.onPurchase('correction', { price: 11_000 })
     await sold.resume()
@@ -173,7 +172,6 @@ describe.skipIf(!hasPostgres)('orders follow the desk', () => {
       ]),
     })
 
-    automatic.cluster.state.group.features = knownFeatures
     await until(sold.invoice, { lines: [{ handover: 'delivered', collectedAt: expect.any(Number) }] })
   })
 

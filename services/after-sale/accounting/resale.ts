@@ -4,7 +4,6 @@ import type { Logger } from '../../../lib/runtime/logger.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import {
   answerAsBidder,
-  areCardsOn,
   offerSecondChance,
   readClearedLot,
   readOffer,
@@ -59,7 +58,6 @@ export function connectResale(cluster: Cluster, options: ResaleOptions): Resale 
       if (isBehind || lot.hold === 'unmatched') return 'later'
       // Release 0.3.0 charged the supplier of a reverse auction, and that refusal says nothing about the real payer.
       if (payerId !== named.order.buyerId) return { id, status: 'gone' }
-      if (!(await areCardsOn(cluster))) return { id, status: 'due' }
       if (lot.refusal === undefined || lot.hold === undefined) return { id, status: 'paid' }
       return { id, status: lot.refusal === 'unpaid' ? 'due' : 'held' }
     },

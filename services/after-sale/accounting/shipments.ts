@@ -3,7 +3,6 @@ import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import { describeDelivery, type OrderDelivery } from '../../../protocol/office/after-sale.ts'
 import { type Cluster, ClusterError, reads } from '../../../state-cluster/index.ts'
 import type { OrderAccounting } from '../books/books.ts'
-import { readCommonFeatures } from './changes.ts'
 import { findBook } from './sold-lots.ts'
 
 export async function readDeliveries(
@@ -21,7 +20,6 @@ export async function recordShipment(
 ): Promise<void> {
   const [delivery] = reported === 'with_carrier' ? await readDeliveries(cluster, [payerId]) : []
   const status = delivery?.method === 'pick-up' ? 'pick_up_asked' : reported
-  if (status === 'pick_up_asked' && !(await readCommonFeatures(cluster)).includes('lasting_holds')) return
 
   const bookId = findBook(purchaseId)
   const reply = await cluster.propose(cluster.groupOf(bookId as AuctionId), {

@@ -34,10 +34,9 @@ export async function describeStanding(
       : undefined
   const shipment = handover === undefined || handover === 'released' ? 'none' : handover
 
-  const { hasLastingHolds, isPickUpAsked, lateDebt, packedFor, repeatedOrderIds } = lot
+  const { isPickUpAsked, lateDebt, packedFor, repeatedOrderIds } = lot
   // Also for a void or collected lot, because the carrier's request outlasts both.
-  const changedAddress =
-    isPacked && hasLastingHolds ? await findChangedAddress(cluster, payerId, packedFor) : undefined
+  const changedAddress = isPacked ? await findChangedAddress(cluster, payerId, packedFor) : undefined
 
   return {
     status,
@@ -55,13 +54,12 @@ export async function describeStanding(
     title: latest.title,
     mayLeave: lot.refusal === undefined && changedAddress === undefined,
     keptFor: lot.refusal === undefined && changedAddress !== undefined ? 'address' : toLotHold(lot.refusal),
-    hasLastingHolds,
     changedAddress,
     isPickUpAsked,
     lateDebt,
     isSentAgain: repeatedOrderIds?.includes(orderId),
     ...(repeatedOrderIds && { wasPaidEarlier: true }),
-    shipment: lot.takesShipments ? shipment : 'off',
+    shipment,
     amendment: amend(latest),
     earlierIds: ids.slice(0, firstAt),
     laterIds: ids.slice(firstAt + 1),

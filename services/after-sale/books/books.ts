@@ -66,8 +66,6 @@ export interface PurchaseState {
   readonly isDeliveryUndone?: boolean
   /** Staff send the lot again under a new order, because this order's delivery has failed. */
   readonly isSentAgain?: boolean | undefined
-  /** The books record the address of each packing, and can send a lot again. */
-  readonly hasLastingHolds?: boolean | undefined
   /** Only for a packed lot whose address has changed since: the present version. */
   readonly changedAddress?: string | undefined
   /** The delivery provider has been asked for a lot that stays at the desk. */
@@ -82,8 +80,7 @@ export interface PurchaseState {
   readonly isReleased: boolean
   /** The buyer has collected the lot, or it was delivered. */
   readonly isHandedOver: boolean
-  /** `off` until the books record shipments. */
-  readonly shipment: 'off' | 'none' | 'with_carrier' | 'delivered'
+  readonly shipment: 'none' | 'with_carrier' | 'delivered'
   /** The part of the orders' own payments that no purchase needs. */
   readonly spare: number
   readonly title: string
@@ -105,7 +102,7 @@ export const findAddressToConfirm = ({
 export const isProviderAsked = ({ isPickUpAsked, shipment }: PurchaseState): boolean =>
   shipment === 'with_carrier' || isPickUpAsked === true
 
-/** `off`: the feature is not on yet. `later`: earlier sales are still being turned into purchases. */
+/** `off`: the order has no purchase, or the services run without the books. `later`: earlier sales are still being turned into purchases. */
 export type Standing =
   | PurchaseState
   | { readonly status: 'off' }
@@ -132,19 +129,14 @@ export interface Changes {
   readonly timeline: string
   /** Whether the books take reports. */
   readonly isOn: boolean
-  readonly takesShipments: boolean
   /** The lots whose standing may have changed. */
   readonly lotIds: readonly string[]
   /** A payment problem or a refund has changed, which may concern a lot that the books do not have. */
   readonly isGeneral: boolean
-  /** Present once disputes, shipping and staff can hold a lot. */
-  readonly holdsLots?: true | undefined
-  readonly hasLastingHolds?: true | undefined
 }
 
 /** Changes with a restore or an upgrade of the books, after which any order's standing may differ. */
-export const nameEra = ({ hasLastingHolds, holdsLots, isOn, takesShipments, timeline }: Changes): string =>
-  JSON.stringify({ timeline, isOn, takesShipments, holdsLots, hasLastingHolds })
+export const nameEra = ({ isOn, timeline }: Changes): string => JSON.stringify({ timeline, isOn })
 
 /** A payment that Stripe lists, with the metadata of the attempt that made it. */
 interface ListedPayment {

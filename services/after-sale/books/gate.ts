@@ -44,7 +44,7 @@ export async function readStandingOf(
 
 /** Call it before a warehouse is first asked, and before staff's mark is committed. */
 export async function notePacking(books: OrderAccounting | undefined, standing: Standing): Promise<void> {
-  if (!('purchaseId' in standing) || !standing.hasLastingHolds) return
+  if (!('purchaseId' in standing)) return
   await books?.recordPacking({ purchaseId: standing.purchaseId, payerId: standing.payerId })
 }
 

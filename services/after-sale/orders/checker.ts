@@ -118,7 +118,7 @@ async function check(
 
 function findUnreported(row: OrderRow, standing: PurchaseState): 'delivered' | 'failed' | undefined {
   const { isSuperseded, shipment } = standing
-  if (shipment === 'off' || shipment === 'delivered') return undefined
+  if (shipment === 'delivered') return undefined
   if (hasHeard(row, 'OrderDelivered')) return 'delivered'
   // The parcel may be that of the order which has taken over.
   const isOver = isSuperseded && row.state === 'cancelled'

@@ -10,14 +10,12 @@ export interface BookOffer extends OfferBody {
 
 export interface Resale {
   /**
-   * `off` until invoices are switched on, and `later` while the order or the books are catching up. A released lot counts as `paid`.
+   * `later` while the order or the books are catching up. A released lot counts as `paid`.
    * A lot is `held` if staff have handed it over, written it off or credited it, and is then not sold again.
    */
   findPurchase(
     named: NamedOrder,
-  ): Promise<
-    { readonly id: string; readonly status: 'due' | 'paid' | 'held' | 'gone' } | 'off' | 'later' | undefined
-  >
+  ): Promise<{ readonly id: string; readonly status: 'due' | 'paid' | 'held' | 'gone' } | 'later' | undefined>
   /** Resolves with undefined if second chances are off, or nobody may have one. */
   offer(purchaseId: string): Promise<BookOffer | undefined>
   /** Sells the lot to a bidder who accepted an offer that was made before invoices were switched on. */

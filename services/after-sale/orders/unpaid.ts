@@ -74,7 +74,7 @@ interface Due {
 }
 
 /** An unpaid purchase is looked at less often as it gets older. */
-const watchDelay = { minMs: 1_000, offerMaxMs: 10_000, upgradeMs: 60_000, maxMs: 300_000, perAge: 0.05 }
+const watchDelay = { minMs: 1_000, offerMaxMs: 10_000, maxMs: 300_000, perAge: 0.05 }
 const deriveId = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 24)
 
 /** Takes the next step for lots that are due. Resolves with whether there were any. */
@@ -95,9 +95,8 @@ async function advance(orders: Orders, policy: UnpaidPolicy, lot: Due, nowMs: nu
   if (order === undefined || row?.path.some(([, , type]) => type === 'SaleUndone'))
     return await move(orders, lot, 'closed')
   const { resale } = policy
-  const purchase = resale ? await resale.findPurchase({ orderId: lot.id, order }) : 'off'
-  if (purchase === 'off' || resale === undefined)
-    return await advanceWithoutBooks(orders, policy, lot, order, nowMs)
+  if (resale === undefined) return await advanceWithoutBooks(orders, policy, lot, order, nowMs)
+  const purchase = await resale.findPurchase({ orderId: lot.id, order })
   if (purchase === 'later') return await move(orders, lot, lot.state, nowMs + watchDelay.minMs)
   if (purchase === undefined || purchase.status === 'gone') return await move(orders, lot, 'closed')
   if (lot.state === 'relisted') {
@@ -160,8 +159,7 @@ async function advanceWithoutBooks(
   nowMs: number,
 ): Promise<void> {
   const { id, state } = lot
-  // The lot is looked at again once invoices are on.
-  const end = (to: string) => move(orders, lot, to, policy.resale ? nowMs + watchDelay.upgradeMs : null)
+  const end = (to: string) => move(orders, lot, to, null)
   if (state === 'closed' || state === 'relisted') return await end(state)
   if (state === 'offered') return await move(orders, lot, 'expired', 0)
   if (state === 'accepted')

@@ -2,11 +2,9 @@
 import { iteratePages } from '../../../../lib/runtime/read-pages.ts'
 import type { ClearingBody } from '../../../../protocol/office/billing/clearing.ts'
 import { type Cluster, reads, sumClearing } from '../../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../../engine/access/features.ts'
 import type { AccountsReader } from './reader.ts'
 
 export async function readClearing(cluster: Cluster, reader: AccountsReader): Promise<ClearingBody> {
-  if (!(await isFeatureOn(cluster, 'customer_accounts'))) return { balances: [], isSettled: true }
   async function readBalances(): Promise<ClearingBody['balances']> {
     const amounts: (readonly [string, number])[] = []
     for (const groupId of cluster.groups) {

@@ -12,7 +12,6 @@ import {
   parseCalendarPeriod,
 } from '../../../../protocol/values/calendar.ts'
 import { type BillingBookView, reads } from '../../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../../engine/access/features.ts'
 import { may, seesAllPayers } from '../../../engine/access/policy.ts'
 import { dependOnDate } from '../../../engine/dependencies.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
@@ -24,7 +23,6 @@ import type { DebtSources } from '../../directory/debts.ts'
 import type { ReportContext } from '../../reports/routes.ts'
 import { findHiddenConsignors } from '../consignor-scope.ts'
 import { toFileName } from '../file-name.ts'
-import { invoicesOffAnswer } from '../find-book.ts'
 import { readIssuer } from '../invoice-reader.ts'
 import { readUnsettled } from '../read-position.ts'
 import { linkConsignors } from '../statements.ts'
@@ -102,7 +100,6 @@ export function accountsHandlers(context: Context): Pick<Handlers, keyof typeof 
       }),
 
     async exportMonthAccounts({ identity, query: { accountNames, format, month: given } }) {
-      if (!(await isFeatureOn(cluster, 'invoices'))) return invoicesOffAnswer()
       return await withReader(async (reader) => {
         const { timeZone } = await readIssuer(cluster)
         const findMonth = (label: string) => parseCalendarPeriod('month', label, timeZone) as CalendarPeriod
@@ -154,7 +151,6 @@ async function answerTaxReport(
   reader: AccountsReader,
   query: Partial<HttpQueryOf<'taxReportFile'>>,
 ): Promise<HttpAnswer> {
-  if (!(await isFeatureOn(cluster, 'invoices'))) return invoicesOffAnswer()
   const { timeZone } = await readIssuer(cluster)
   const today = formatLocalDate(dependOnDate({ cluster }, clock.nowMs()), timeZone)
   const { format, to = today, from = findQuarterStart(to) } = query

@@ -15,7 +15,6 @@ import type { ChargeOutcome } from '../../../../protocol/office/billing/cards.ts
 import type { InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
 import { toPayerView } from '../../../../protocol/office/billing/payer-view.ts'
 import { reads, type SavedCardView } from '../../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../../engine/access/features.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import {
   beginCharge,
@@ -107,11 +106,10 @@ export class Collector {
     } catch (error) {
       // Stripe would repeat its error for this key, so the next try needs a new attempt.
       if (!(error instanceof StripeCallError)) throw error
-      const isShown = await isFeatureOn(link.cluster, 'outside_checks')
       await recordAttempt(link.cluster, {
         attemptId,
         status: 'cancelled',
-        reason: isShown ? error.message : undefined,
+        reason: error.message,
       })
       throw error.reason.code.startsWith('amount_too_') ? new CardRefusal('amount', error.message) : error
     }
@@ -197,8 +195,7 @@ export class Collector {
 
     const position = (await readInvoice(this.#link, attempt))?.position
     if (position === undefined) return 0
-    const takesWrittenOff = position.writtenOff > 0 && (await isFeatureOn(this.#link.cluster, 'one_position'))
-    return (takesWrittenOff ? toPayerView(position) : position).toAsk
+    return toPayerView(position).toAsk
   }
 
   async #follow(attempt: ChargeAttempt, { closesPage = false } = {}): Promise<void> {

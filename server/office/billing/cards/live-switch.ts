@@ -4,21 +4,18 @@
  */
 import { iteratePages } from '../../../../lib/runtime/read-pages.ts'
 import { reads } from '../../../../state-cluster/index.ts'
-import { areModesOn, revokeCard, saveCard } from '../provider-payments.ts'
+import { revokeCard, saveCard } from '../provider-payments.ts'
 import { type Holder, readCard, withCardLock } from './saved-cards.ts'
 import { ignoreMissing, type StripeLink } from './stripe-link.ts'
 
-/** Resolves to false if the deployment does not record modes yet. */
-export async function revokeTestCards(link: StripeLink): Promise<boolean> {
+export async function revokeTestCards(link: StripeLink): Promise<void> {
   const { cluster } = link
-  if (!(await link.connect()).isLive) return true
+  if (!(await link.connect()).isLive) return
   for (const groupId of cluster.groups) {
-    if (!(await areModesOn(cluster, groupId))) return false
     const pages = iteratePages((after: string = '') => cluster.read(reads.cardsNotLive, { groupId, after }))
     for await (const page of pages)
       for (const [bookId, payerId] of page.holders) await checkMode(link, { bookId, payerId })
   }
-  return true
 }
 
 function checkMode(link: StripeLink, holder: Holder): Promise<void> {

@@ -2,7 +2,6 @@
 
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
-import { isFeatureOn } from '../../../engine/access/features.ts'
 import { subjectOf } from '../../../engine/auth/caller.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
 import type { Call } from '../../../engine/http/route.ts'
@@ -55,12 +54,8 @@ export function openCheckout(
 ): Promise<string> {
   const path = backPath ?? `${context.mailLinks.buildPayPath(invoice.id)}?check`
   return link.forRequest(async () => {
-    if (wholeBill && !(await isFeatureOn(call.cluster, 'whole_gala')))
-      throw new CardRefusal('other', 'wholeBill needs the feature "whole_gala": pay each invoice by itself')
     if (amount !== undefined && invoice.sharedWith === undefined)
       throw new CardRefusal('amount', 'only a shared bill can be paid in parts: leave out amount')
-    if (amount !== undefined && !(await isFeatureOn(call.cluster, 'one_position')))
-      throw new CardRefusal('other', 'amount needs the feature "one_position": pay the whole balance')
 
     // A partner who pays a shared bill is named on the receipt.
     const by = invoice.sharedWith?.find((partnerId) => partnerId === paidBy)

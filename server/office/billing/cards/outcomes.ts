@@ -15,7 +15,6 @@ import type {
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { InvoicePosition } from '../../../../protocol/office/billing/position-terms.ts'
 import { type InvoiceView, reads } from '../../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../../engine/access/features.ts'
 import { newRequestId } from '../../../engine/http/derived-ids.ts'
 import { findUncoveredSetOff } from '../customers/origins.ts'
 import { planRecall } from '../customers/transfer.ts'
@@ -86,7 +85,7 @@ export async function recordPayment(
 
 /** A lost dispute, or a refund in Stripe's dashboard, can take money that a set-off has used in another sale. */
 export async function recallSetOffs({ cluster, parts }: StripeLink, payerId: SubjectId): Promise<void> {
-  if ((await isFeatureOn(cluster, 'customer_accounts')) && (await findUncoveredSetOff(cluster, payerId)))
+  if (await findUncoveredSetOff(cluster, payerId))
     await parts.transfers.run(newRequestId(), planRecall(payerId, 'stripe' as SubjectId))
 }
 

@@ -15,7 +15,6 @@ import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { readIsContinued } from '../documents/mailed-balance.ts'
 import { findPayerInvoice, readIssuer } from '../invoice-reader.ts'
 import { type BillRequest, findBilledBook, readBill } from '../own-bill.ts'
-import { areCardsOn, CardsOffError } from '../provider-payments.ts'
 import { invoiceBill } from '../self-checkout.ts'
 import { findCards } from './cards.ts'
 import { type CardContext, type CheckoutOptions, openCheckout, requireOwedToUs } from './open-checkout.ts'
@@ -88,7 +87,7 @@ async function readPageState(
   debt: Pick<PayerInvoice, 'bidderId' | 'bookId'> | undefined,
 ): Promise<PayPageState> {
   const query = new URLSearchParams(request.query)
-  let problem = cards !== undefined && (await areCardsOn(cluster)) ? (query.get('problem') ?? '') : 'off'
+  let problem = cards !== undefined ? (query.get('problem') ?? '') : 'off'
   if (cards !== undefined && problem !== 'off' && query.has('check') && debt !== undefined)
     await cards.link
       .forRequest(() => cards.collector.check(debt), pageWaitMs)
@@ -150,7 +149,6 @@ async function redirectToStripe(
     if (error instanceof CardRefusal) return redirect(`?problem=${error.why}`)
     if (error instanceof StripeCallError)
       return redirect(`?problem=${error.retryable ? 'unavailable' : 'other'}`)
-    if (error instanceof CardsOffError) return redirect('?problem=off')
     throw error
   }
 }

@@ -15,7 +15,7 @@ import type { GroupId } from '../../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../../protocol/limits.ts'
 import { reads } from '../../../../state-cluster/index.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
-import { areCardsOn, type ChargeAttempt, readUndecided } from '../provider-payments.ts'
+import { type ChargeAttempt, readUndecided } from '../provider-payments.ts'
 import type { Collector } from './collector.ts'
 import { revokeTestCards } from './live-switch.ts'
 import { recordAllReturns, recordPage, recordPayment } from './outcomes.ts'
@@ -115,7 +115,6 @@ export class Reconciliation {
   async #isFirstServer(): Promise<boolean> {
     const { cluster, parts } = this.#link
     if ((await cluster.confirmReads?.([firstGroup(cluster)])) === false) return false
-    if (!(await areCardsOn(cluster))) return false
     const { atMs, servers } = await cluster.read(reads.owners, { groupId: firstGroup(cluster) })
     return !servers.some(
       ({ lastConductedMs, serverId, standing }) =>
@@ -155,7 +154,8 @@ export class Reconciliation {
     this.#polledAtMs = nowMs
     if (!this.#hasCheckedCards)
       this.#start('test cards', async () => {
-        this.#hasCheckedCards = await revokeTestCards(link)
+        await revokeTestCards(link)
+        this.#hasCheckedCards = true
       })
     if (!this.#hasListedReturns)
       this.#start('returns', async () => {

@@ -11,7 +11,6 @@ import type {
   PaymentRecordedBody,
 } from '../../../../protocol/office/billing/invoices.ts'
 import { formatMoney } from '../../../../protocol/values/local-formats.ts'
-import { featureOffAnswer, isFeatureOn } from '../../../engine/access/features.ts'
 import { may } from '../../../engine/access/policy.ts'
 import { subjectOf } from '../../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
@@ -120,13 +119,9 @@ export async function refundThroughStripe(
   const fault = findRefundFault(amount, currency)
   if (fault !== undefined) return problemAnswer('card_refused', { detail: fault })
 
-  const isTraced = await isFeatureOn(call.cluster, 'traced_money')
   let hasBalanceChanged = false
   for (const { paymentId } of begun?.refunds ? [] : near) {
-    // Before the feature, the book compares the balance of the invoice that the payment was made for.
-    const seen = isTraced
-      ? { balance, invoiceId: invoice.id }
-      : payments.some(({ id }) => id === paymentId) && { balance }
+    const seen = { balance, invoiceId: invoice.id }
     const result = await sendRefund(link, call, invoice, wanted, { bookId, paymentId, ...seen })
     if (typeof result !== 'string') return result
     // A repeat may belong to a later payment.
@@ -137,10 +132,9 @@ export async function refundThroughStripe(
   if (hasBalanceChanged || (!begun && (balance ?? invoice.balance) !== invoice.balance))
     return refuse('balance_changed', 'nothing was refunded, because the balance has changed')
   const card = far.find((one) => one.amount >= amount)
-  const transfer = begun?.refunds ? begun : card && planReturn(call, invoice, card, amount, isTraced)
+  const transfer = begun?.refunds ? begun : card && planReturn(call, invoice, card, amount)
   if (transfer === undefined) {
     const amounts = [...near.map((one) => one.refundable ?? one.amount), ...far.map((one) => one.amount)]
-    if (!isTraced && amounts.some((most) => most >= amount)) return featureOffAnswer('traced_money')
     const left = amounts.map((most) => formatMoney(most, currency, 'en')).join(' and ')
     return refuse(
       'over_balance',
@@ -162,16 +156,9 @@ export async function refundThroughStripe(
 }
 
 /** Plans the transfer that takes credit back to the sale in which the card paid, because only that book can refund it. */
-function planReturn(
-  call: Call,
-  invoice: InvoiceBody,
-  card: FarCard,
-  amount: number,
-  isTraced: boolean,
-): Transfer | HttpAnswer {
+function planReturn(call: Call, invoice: InvoiceBody, card: FarCard, amount: number): Transfer | HttpAnswer {
   const { balance, bidderId: personId, bookId } = invoice
   const { book, payerId, paymentId, setOffId } = card
-  if (!isTraced) return featureOffAnswer('traced_money')
   if (!may(call.identity, 'refunds.record', book))
     return problemAnswer('terms_invalid', {
       detail: 'this card paid in another sale: ask somebody who may refund in both',

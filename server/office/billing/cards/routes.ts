@@ -14,7 +14,7 @@ import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { listUnreached } from '../../mail/reach.ts'
 import { findCovered } from '../customers/debtors.ts'
 import { findInvoice, readInvoices } from '../invoice-reader.ts'
-import { areCardsOn, CardsOffError, describeCard } from '../provider-payments.ts'
+import { describeCard } from '../provider-payments.ts'
 import { type Cards, explainNoCards, findCards } from './cards.ts'
 import { type CardContext, findBaseUrl, openCheckout, requireOwedToUs } from './open-checkout.ts'
 import { payLinkHandlers } from './pay-links.ts'
@@ -94,11 +94,9 @@ async function withCards(
   const cards = findCards(context, call.params['id'])
   if (cards === undefined) return problemAnswer('cards_off', { detail: explainNoCards(call.params['id']) })
   try {
-    if (!(await areCardsOn(call.cluster))) throw new CardsOffError()
     return jsonAnswer(200, await use(cards))
   } catch (error) {
     const detail = (error as Error).message
-    if (error instanceof CardsOffError) return problemAnswer('cards_off', { detail })
     if (error instanceof CardRefusal) return problemAnswer('card_refused', { detail })
     if (!(error instanceof StripeCallError)) throw error
     return problemAnswer(error.retryable ? 'stripe_unavailable' : 'card_refused', { detail })

@@ -1,15 +1,17 @@
 /** Card payments against what Stripe does over time: stored errors, expiring events, and the switch from test mode to live mode. */
+import { omit } from 'es-toolkit'
 import { expect, onTestFinished, test } from 'vitest'
 import { type Clock, systemClock } from '../../../../lib/runtime/clock.ts'
-import { featureNumberOf, knownFeatures } from '../../../../state-cluster/index.ts'
+import { knownFeatures } from '../../../../state-cluster/index.ts'
 import { until } from '../../../../tests/support/processes.ts'
 import { testCards, testDebit } from '../../../../tests/support/stripe/account.ts'
 import { type Ask, openCardSale } from '../../../../tests/support/stripe/card-sale.ts'
 import { FakeStripe } from '../../../../tests/support/stripe/fake-stripe.ts'
 import { MemoryCluster } from '../../../testing/memory-cluster.ts'
 import { TestHouse } from '../../../testing/test-server.ts'
+import { saveCard } from '../provider-payments.ts'
 
-async function open({ livemode = true, terms = {}, settings = {}, features = knownFeatures } = {}) {
+async function open({ livemode = true, terms = {}, settings = {} } = {}) {
   let aheadMs = 0
   const clock: Clock = {
     ...systemClock,
@@ -18,7 +20,7 @@ async function open({ livemode = true, terms = {}, settings = {}, features = kno
   }
   const fake = await FakeStripe.start({ livemode })
   const cluster = new MemoryCluster(clock)
-  cluster.state.group.features = features
+  cluster.state.group.features = knownFeatures
   const startServer = () => {
     const stripe = { stripeKey: fake.key, paymentsUrl: fake.url, stripeReconcileMs: 100 }
     const jwtSecret = 'a secret that every start shares, as a data folder would'
@@ -146,22 +148,26 @@ test('CARD10 a test payment is marked and stays out of the totals and the till',
   expect(JSON.stringify(await sale.must(`${sale.path}/till`))).toContain('card')
 })
 
-const withoutModes = knownFeatures.filter((one) => one !== featureNumberOf('payment_modes'))
+/** Stores every saved card again as release 0.4.0 did, without its mode. */
+async function forgetModes(cluster: MemoryCluster): Promise<void> {
+  for (const { bookId, card, payerId } of [...cluster.state.cardPayers.rows()])
+    if (card !== undefined) await saveCard(cluster, bookId, payerId, omit(card, ['livemode']))
+  expect([...cluster.state.cardPayers.rows()].some(({ card }) => card && 'livemode' in card)).toBe(false)
+}
 
 test.each([
-  ['a test card', knownFeatures, true],
-  ['a test card of release 0.4.0', withoutModes, undefined],
-])('CARD10 after a switch to live, a bidder with %s is asked again', async (_, features, test) => {
+  ['a test card', true],
+  ['a test card of release 0.4.0', false],
+])('CARD10 after a switch to live, a bidder with %s is asked again', async (_, hasMode) => {
   const { cluster, fake, restart, sale } = await open({
     livemode: false,
     terms: { requiresCard: true },
-    features,
   })
   const buyer = await sale.enter()
   const readPaddle = () => sale.must(`${sale.path}/paddle`, undefined, buyer.token)
-  expect((await sale.saveCard(buyer))['card']).toEqual({ brand: 'visa', last4: '4242', test })
+  expect((await sale.saveCard(buyer))['card']).toEqual({ brand: 'visa', last4: '4242', test: true })
   expect(await readPaddle()).toMatchObject({ status: 'approved' })
-  cluster.state.group.features = knownFeatures
+  if (!hasMode) await forgetModes(cluster)
   await restart(() => fake.goLive())
   await until(async () => (await readPaddle())['status'] === 'waiting')
   expect(await readPaddle()).not.toHaveProperty('card')
@@ -170,10 +176,11 @@ test.each([
 })
 
 test('CARD10 a real card survives the upgrade, and a start with a test key', async () => {
-  const { cluster, fake, restart, sale } = await open({ features: withoutModes })
+  const { cluster, fake, restart, sale } = await open()
   const invoice = await sale.sell({ card: testCards.works })
   const charge = () => sale.must(`/invoices/${invoice.id}/charge`, {})
-  cluster.state.group.features = knownFeatures
+  await forgetModes(cluster)
+  await restart(() => {})
   await until(() => [...cluster.state.cardPayers.rows()].some(({ card }) => card?.livemode))
   await restart(() => Object.assign(fake, { livemode: false }))
   await expect(charge()).rejects.toThrow('is a test key')

@@ -17,7 +17,6 @@ import type { ServerMetrics } from '../../../engine/metrics.ts'
 import type { IntentJob } from '../../intents.ts'
 import type { MailLinks } from '../../mail/mail-links.ts'
 import type { Transfer } from '../customers/transfer.ts'
-import { CardsOffError } from '../provider-payments.ts'
 import { PollSchedule } from './poll-schedule.ts'
 
 export interface LinkParts {
@@ -142,7 +141,7 @@ export class StripeLink {
 
   /** Logs a failure that reconciliation will make up for. */
   readonly report = (error: unknown): void => {
-    const isExpected = [ClusterError, CardsOffError, CardRefusal].some((kind) => error instanceof kind)
+    const isExpected = [ClusterError, CardRefusal].some((kind) => error instanceof kind)
     if (this.closed.aborted || isExpected) return
     if (error instanceof StripeCallError) {
       this.parts.metrics.stripeFailures.add(1)

@@ -5,7 +5,6 @@ import { isId, type SubjectId } from '../../../../protocol/ids.ts'
 import type { CustomerEntry, CustomerHistoryBody } from '../../../../protocol/office/billing/customers.ts'
 import type { RecipientBody } from '../../../../protocol/office/billing/invoices.ts'
 import type { Cluster } from '../../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../../engine/access/features.ts'
 import { seesAllPayers } from '../../../engine/access/policy.ts'
 import { owns } from '../../../engine/auth/caller.ts'
 import { problemAnswer } from '../../../engine/http/answers.ts'
@@ -32,19 +31,6 @@ export interface Customer {
   readonly deposits: readonly SideAmount[]
   /** Keeps the records that the caller may see. */
   readonly filterShown: <One extends Placed>(records: readonly One[]) => Promise<One[]>
-}
-
-/** Runs `respond` if the feature is on. */
-export async function withAccounts(
-  { cluster }: Call,
-  respond: () => Promise<HttpAnswer>,
-): Promise<HttpAnswer> {
-  if (!(await isFeatureOn(cluster, 'customer_accounts')))
-    return problemAnswer('not_found', {
-      detail:
-        'this needs the feature "customer_accounts": the operator switches it on with `martillo house configure --upgrade`',
-    })
-  return respond()
 }
 
 /** As much of a person's details as any of these records shows to the caller. A statement shows at least the name. */
@@ -96,16 +82,15 @@ export async function findCustomer(call: Call): Promise<Customer | undefined> {
   return records.length === 0 ? undefined : { ...customer, details: discloseThrough(call, records, details) }
 }
 
-export const withCustomer = (
+export async function withCustomer(
   call: Call,
   use: (customer: Customer) => Promise<HttpAnswer>,
-): Promise<HttpAnswer> =>
-  withAccounts(call, async () => {
-    const customer = await findCustomer(call)
-    return customer === undefined
-      ? problemAnswer('not_found', { detail: 'you have no such customer' })
-      : use(customer)
-  })
+): Promise<HttpAnswer> {
+  const customer = await findCustomer(call)
+  return customer === undefined
+    ? problemAnswer('not_found', { detail: 'you have no such customer' })
+    : use(customer)
+}
 
 export async function readHistory(
   cluster: Cluster,

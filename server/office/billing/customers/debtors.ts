@@ -11,7 +11,6 @@ import {
   ClusterError,
   type SaleView,
 } from '../../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../../engine/access/features.ts'
 import { isStaff, may } from '../../../engine/access/policy.ts'
 import type { Call } from '../../../engine/http/route.ts'
 import { pickContact } from '../../directory/contacts.ts'
@@ -108,8 +107,7 @@ export async function findCovered(
   book: BillingBookView,
   payerIds: readonly SubjectId[],
 ): Promise<Set<SubjectId>> {
-  if (payerIds.length === 0 || isPractice(book.id) || !(await isFeatureOn(cluster, 'customer_accounts')))
-    return new Set()
+  if (payerIds.length === 0 || isPractice(book.id)) return new Set()
   const [customers, sellers] = await Promise.all([
     resolvePeople(cluster, payerIds),
     readSameSellers(cluster, book),
@@ -134,7 +132,6 @@ async function findOtherDebts(
   rows: readonly Row[],
   { withOwnWriteOffs = false }: Scope,
 ): Promise<(OtherDebts | undefined)[]> {
-  if (!(await isFeatureOn(cluster, 'customer_accounts'))) return []
   const customers = await resolvePeople(cluster, rows.map(findPerson))
   // A consignor's purchases in this very sale are not on their statement.
   const isBuyers = rows.every((row) => 'bidderId' in row)

@@ -9,7 +9,6 @@ import type {
   OpenItem,
 } from '../../../../protocol/office/billing/customers.ts'
 import { ClusterError, keys } from '../../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../../engine/access/features.ts'
 import { subjectOf } from '../../../engine/auth/caller.ts'
 import { dependOnDate, dependOnKeys } from '../../../engine/dependencies.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
@@ -25,7 +24,7 @@ import { addItemCashier } from '../item-cashiers.ts'
 import { issueForPayment } from '../mail-invoices.ts'
 import { badDay, type PaymentContext, readTender } from '../payment-routes.ts'
 import { mayChange, refuseUndo } from '../policy.ts'
-import { type Customer, readHistory, readRecentHistory, withAccounts, withCustomer } from './account.ts'
+import { type Customer, readHistory, readRecentHistory, withCustomer } from './account.ts'
 import { readDebtors } from './debtors.ts'
 import { readEntries } from './entries.ts'
 import { listLegs } from './origins.ts'
@@ -65,10 +64,8 @@ export function customerHandlers(context: PaymentContext) {
         return runTransfer(visit, body, status, () => prepare(visit, body))
       })
   return {
-    listDebtors: (call) =>
-      withAccounts(call, async () =>
-        jsonAnswer(200, await readDebtors(call, dependOnDate(call, context.clock.nowMs()))),
-      ),
+    listDebtors: async (call) =>
+      jsonAnswer(200, await readDebtors(call, dependOnDate(call, context.clock.nowMs()))),
     showCustomerAccount: (call) =>
       withCustomer(call, async (customer) =>
         jsonAnswer(200, await describeAccount({ context, job, call, customer }, customer.items)),
@@ -218,11 +215,8 @@ async function prepareLegs(visit: Visit, wanted: Wanted, tender: Tender): Promis
   )
   if ('status' in plan) return plan
   // The last leg that reaches an invoice sends the receipt for all of them.
-  const isTraced = await isFeatureOn(call.cluster, 'traced_money')
   const last = plan.legs.findLast(({ side }) => side === 'invoices')
-  const waiting = plan.legs.map((leg) =>
-    isTraced && leg !== last ? { ...leg, isSilent: true as const } : leg,
-  )
+  const waiting = plan.legs.map((leg) => (leg !== last ? { ...leg, isSilent: true as const } : leg))
   return { transferId: newRequestId(), amount: plan.amount, tender, waiting, posted: [] }
 }
 

@@ -7,7 +7,6 @@ import type {
   SaleProgressBody,
 } from '../../../../protocol/office/billing/figures.ts'
 import { keys, listPriceKeys, reads, type SaleView } from '../../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../../engine/access/features.ts'
 import { isStaff, may } from '../../../engine/access/policy.ts'
 import { dependOnKeys } from '../../../engine/dependencies.ts'
 import type { Engine } from '../../../engine/feature.ts'
@@ -36,12 +35,11 @@ export function figuresHandlers({ clusterFor, readAuctionTime }: Engine) {
       const { identity, query } = call
       const seesMoney = may(identity, 'money.read', sale)
       const seesBidders = seesMoney || may(identity, 'desk.read', sale)
-      const hasInvoices = await isFeatureOn(call.cluster, 'invoices')
 
       dependOnKeys(call, [...listPriceKeys(sale.id), keys.book(sale.id), keys.paddles(sale.id), keys.moment])
       const [figures, unsettled] = await Promise.all([
         readFigures(sale),
-        seesMoney && hasInvoices ? readUnsettled(call.cluster, sale.id) : undefined,
+        seesMoney ? readUnsettled(call.cluster, sale.id) : undefined,
       ])
       const bidderIds = seesBidders ? figures.bidderIds : undefined
       return jsonAnswer(200, {

@@ -24,7 +24,6 @@ import {
   type Rejected,
   reads,
 } from '../../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../../engine/access/features.ts'
 import { may } from '../../../engine/access/policy.ts'
 import { subjectOf } from '../../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
@@ -222,7 +221,7 @@ async function listPledges(
     after,
     ...(payerId && { payerId }),
   })
-  const addsWaiting = page.next === undefined && (await isFeatureOn(cluster, 'one_account'))
+  const addsWaiting = page.next === undefined
   const waiting = addsWaiting
     ? await cluster.read(reads.waitingPledges, { bookId: book.id, ...(payerId && { payerId }) })
     : []

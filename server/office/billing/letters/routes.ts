@@ -23,7 +23,6 @@ import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../../protocol/sales/practice.ts'
 import { sha256 } from '../../../../protocol/values/sha256.ts'
 import { type BillingBookView, payersPerIssue, reads } from '../../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../../engine/access/features.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
@@ -60,20 +59,14 @@ const refuse = (detail: string): HttpAnswer => problemAnswer('terms_invalid', { 
 const noRecipient = (): HttpAnswer =>
   problemAnswer('not_found', { detail: 'this letter has no such recipient' })
 
-async function findRefusal(call: Call): Promise<HttpAnswer | undefined> {
-  if (await isFeatureOn(call.cluster, isInvitation(call) ? 'moved_dates' : 'whole_gala')) return undefined
-  return refuse('letters need a feature that is not enabled yet: run `martillo house configure --upgrade`')
-}
-
 export function letterHandlers(context: Context) {
   return {
     showLetter: async (call, _, book) =>
-      (await findRefusal(call)) ??
-      (isInvitation(call) ? showInvitation(call, book) : show(context, call, book)),
-    setLetter: async (call, body, book) => (await findRefusal(call)) ?? save(call, book, body),
-    resetLetter: async (call, _, book) => (await findRefusal(call)) ?? save(call, book),
-    previewLetter: async (call, _, book) => (await findRefusal(call)) ?? preview(context, call, book),
-    sendLetters: async (call, body, book) => (await findRefusal(call)) ?? send(context, call, book, body),
+      isInvitation(call) ? showInvitation(call, book) : show(context, call, book),
+    setLetter: async (call, body, book) => save(call, book, body),
+    resetLetter: async (call, _, book) => save(call, book),
+    previewLetter: async (call, _, book) => preview(context, call, book),
+    sendLetters: async (call, body, book) => send(context, call, book, body),
     async showLotDonor({ cluster, params }) {
       const id = params['id'] as AuctionId
       // This read finds no drafts.
@@ -187,8 +180,6 @@ export async function composeLetters(
   call: LetterCall,
   book: BillingBookView,
 ): Promise<((paper: Stationery) => Printable) | HttpAnswer> {
-  const refusal = await findRefusal(call)
-  if (refusal !== undefined) return refusal
   const { addressees: all, mailing } = await readMailing(context, call, book, call.query)
   const addressees = all.filter(({ status }) => status !== 'in_credit')
   if (addressees.length === 0) return refuse('there is nobody to print this letter for')
@@ -238,7 +229,7 @@ async function send(
     const refusal = await noteSent(cluster, book.id, { invoiceIds: some.map(({ id }) => id) })
     if (refusal !== undefined) return rejectionAnswer(refusal)
   }
-  const recordsAmounts = kind !== 'reminder' && (await isFeatureOn(cluster, 'one_answer'))
+  const recordsAmounts = kind !== 'reminder'
   let queued = 0
   for (const some of chunk(due, recipientsPerMailing)) {
     const recipients = some.map(({ id }) => id)
