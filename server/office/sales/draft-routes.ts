@@ -24,7 +24,6 @@ import {
   type SaleView,
   type StaffTerms,
 } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { missingAuction } from '../../engine/access/missing-auction.ts'
 import { may } from '../../engine/access/policy.ts'
 import { findSale } from '../../engine/access/sale-access.ts'
@@ -37,7 +36,7 @@ import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { eveningHandlers } from './evening-routes.ts'
 import { planEditedDate } from './new-date.ts'
 import { groupOf, lotsPerPage } from './routes.ts'
-import { buildSalePatch, findTaxRateFault, findTimeZoneFault, keepTaxRules, saleBody } from './sale-bodies.ts'
+import { buildSalePatch, findTimeZoneFault, keepTaxRules, saleBody } from './sale-bodies.ts'
 import { finishTask, wholeSaleHandlers } from './whole-sale-routes.ts'
 
 export function draftHandlers({ config }: { readonly config: Pick<ServerConfig, 'serverId' | 'smtpUrl'> }) {
@@ -67,7 +66,7 @@ async function editSale(call: Call, before: SaleView, body: HttpBodyOf<'editSale
   if (clearMissingBids && Object.keys(changes).length > 0)
     return problemAnswer('terms_invalid', { detail: 'send clearMissingBids without other changes' })
 
-  const detail = findTimeZoneFault(changes) ?? (await findTaxRateFault(call.cluster, changes))
+  const detail = findTimeZoneFault(changes)
   if (detail !== undefined) return problemAnswer('terms_invalid', { detail })
   const charges = changes.charges && keepTaxRules(changes.charges, before)
   const move = await planEditedDate(call.cluster, before, body)
@@ -85,7 +84,7 @@ async function editSale(call: Call, before: SaleView, body: HttpBodyOf<'editSale
   const mayHaveTask = [move, changes.charges, changes.closesAt, changes.sections].some(
     (one) => one !== undefined,
   )
-  if (mayHaveTask && (await isFeatureOn(call.cluster, 'corrections'))) {
+  if (mayHaveTask) {
     const reply = await finishTask(call, saleId)
     if (!reply.ok) return rejectionAnswer(reply)
   }

@@ -9,7 +9,6 @@ import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import { findTraits, hasAuctioneer } from '../../../protocol/sales/sale-kinds.ts'
 import { addLocalTime, shiftLocalTime } from '../../../protocol/values/local-time.ts'
 import { type Cluster, type Command, reads, type SaleView } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { readIssuer } from '../billing/invoice-reader.ts'
 import { lotsPerPage } from './routes.ts'
 
@@ -49,8 +48,7 @@ async function tabulate(
   const shifts = (await listTimes(cluster, sale))
     .map((fromMs) => ({ fromMs, byMs: shift(fromMs) - fromMs }))
     .filter(({ byMs }, at, all) => byMs !== all[at - 1]?.byMs)
-  const keepsDelays = !namesDate && (await isFeatureOn(cluster, 'interruptions'))
-  return { shifts, seenVersion: sale.version ?? 1, ...(keepsDelays && { keepsDelays }) }
+  return { shifts, seenVersion: sale.version ?? 1, ...(!namesDate && { keepsDelays: true }) }
 }
 
 /** Whether the sale's terms state this time. A form's field has no seconds. */
@@ -82,9 +80,7 @@ export async function planEditedDate(
   if (fromMs === undefined || typeof toMs !== 'number' || toMs === fromMs) return undefined
   const leavesSections = terms.sections !== undefined && sections === undefined
   const movesAll = moveAll ?? (leavesSections && Math.abs(toMs - fromMs) >= shortestDayMs)
-  return movesAll && (await isFeatureOn(cluster, 'moved_dates'))
-    ? planMove(cluster, sale, fromMs, toMs)
-    : undefined
+  return movesAll ? planMove(cluster, sale, fromMs, toMs) : undefined
 }
 
 /** Extending an event by a day or more puts it off. Whole days are calendar days. */
@@ -95,7 +91,7 @@ export async function planExtension(
 ): Promise<DateMove | undefined> {
   const { stage, terms } = sale
   const isEvent = stage === undefined && (terms.sections !== undefined || hasAuctioneer(terms))
-  if (!isEvent || byMs < shortestDayMs || !(await isFeatureOn(cluster, 'moved_dates'))) return undefined
+  if (!isEvent || byMs < shortestDayMs) return undefined
   const zone = await findZone(cluster, sale)
   return tabulate(cluster, sale, (atMs) =>
     byMs % dayMs === 0 ? addLocalTime(atMs, byMs, zone) : atMs + byMs,

@@ -23,7 +23,6 @@ import {
   type SaleView,
   saleFault,
 } from '../../../state-cluster/index.ts'
-import { isFeatureOn, isPeopleOn } from '../../engine/access/features.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
 import type { ServerConfig } from '../../engine/config.ts'
@@ -47,7 +46,6 @@ import { maySeePerson } from '../directory/person-access.ts'
 import {
   addCards,
   buildSalePatch,
-  findTaxRateFault,
   findTimeZoneFault,
   inferMode,
   narrowPermissions,
@@ -116,7 +114,7 @@ async function createSale(
     config.defaultCurrency
   const defaults = { title, currency, charges: noCharges, needsApproval, auctioneers }
   const terms = patchSale(defaults, buildSalePatch({ ...inferMode(others), ...others }))
-  const fault = saleFault(terms) ?? findTimeZoneFault(others) ?? (await findTaxRateFault(cluster, others))
+  const fault = saleFault(terms) ?? findTimeZoneFault(others)
   if (fault !== undefined) return problemAnswer('terms_invalid', { detail: fault })
   const command = {
     type: 'create_sale',
@@ -172,9 +170,7 @@ async function enterSale(
   const subject = subjectOf(identityOf(call))
   const saleId = call.params['id'] as SaleId
   if (!isId(saleId)) return problemAnswer('sale_not_found')
-  // Before the feature is on, the bidder still gets a paddle. It then has no `accepted`.
-  const accepts = conditionsVersion !== undefined &&
-    (await isFeatureOn(cluster, 'sale_day')) && { conditionsVersion }
+  const accepts = conditionsVersion !== undefined && { conditionsVersion }
   const command = { type: 'enter_sale', subject, ...requestOf(call), saleId, ...accepts } as const
   const reply = await propose(cluster, groupOf(cluster, saleId), command, call.span)
   if (!reply.ok) return rejectionAnswer(reply)
@@ -182,7 +178,7 @@ async function enterSale(
   return showOwnPaddle(call, saleId, 201)
 }
 
-/** A person with a paddle is never displaced or forgotten. The command is refused, and harmless, until `people` is on. */
+/** A person with a paddle is never displaced or forgotten. */
 async function keepPerson(cluster: Cluster, buyerId: SubjectId): Promise<void> {
   const [person] = await readPeople(cluster, [buyerId])
   if (person?.isKept === false) await cluster.propose(firstGroup(cluster), { type: 'keep_buyer', buyerId })
@@ -220,7 +216,7 @@ async function proposeAdmission(
   const { cluster } = call
   const holder = actorOf(call)
   const isKnown = !holder.operator && (await maySeePerson(cluster, identityOf(call), decision.bidderId))
-  const mail = smtpUrl !== undefined && (await isPeopleOn(cluster)) && { mailThrough: serverId as ServerId }
+  const mail = smtpUrl !== undefined && { mailThrough: serverId as ServerId }
   const command = {
     type: 'admit_bidder',
     ...holder,

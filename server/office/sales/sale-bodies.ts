@@ -4,7 +4,7 @@ import { postponedChoiceMs } from '../../../protocol/auctions/recovery.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
 import { timeZoneError } from '../../../protocol/office/organisation.ts'
-import { type Charges, hasFineTaxRate, noCharges } from '../../../protocol/sales/charges.ts'
+import { type Charges, noCharges } from '../../../protocol/sales/charges.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import type { PaddleBody, SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import type { SectionBody } from '../../../protocol/sales/sections.ts'
@@ -16,7 +16,6 @@ import {
   type SalePatch,
   type SaleView,
 } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { findStanding, isStaff, listPermissions, may, type Principal } from '../../engine/access/policy.ts'
 import { buildSoftClose } from '../../engine/auctions/auction-terms.ts'
 import type { Call } from '../../engine/http/route.ts'
@@ -63,7 +62,7 @@ export async function addCards<Paddle extends PaddleBody>(
   paddles: readonly Paddle[],
 ): Promise<Paddle[]> {
   const [first] = paddles
-  if (first === undefined || !(await isFeatureOn(cluster, 'cards'))) return [...paddles]
+  if (first === undefined) return []
   const cards = await readSavedCards(
     cluster,
     first.saleId,
@@ -185,15 +184,6 @@ export function keepTaxRules(given: Charges, sale: SaleView | undefined): Charge
 /** The state machine cannot check a zone, because the known zones depend on the version of Node. */
 export function findTimeZoneFault({ timeZone }: SaleChanges): string | undefined {
   return typeof timeZone === 'string' && !isTimeZone(timeZone) ? `timeZone ${timeZoneError}` : undefined
-}
-
-/** Checked before the command is proposed, so that an older leader never logs a rate that it would refuse. */
-export async function findTaxRateFault(
-  cluster: Cluster,
-  { charges }: SaleChanges,
-): Promise<string | undefined> {
-  if (!hasFineTaxRate(charges) || (await isFeatureOn(cluster, 'invoices'))) return undefined
-  return 'a tax rate with more than two decimals needs the feature "invoices": the operator switches it on with `martillo house configure --upgrade`'
 }
 
 /** An independent seller's permissions depend on who collects the money, which only the sale's book tells. */

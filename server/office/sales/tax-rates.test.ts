@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest'
-import { featureNumberOf } from '../../../state-cluster/index.ts'
 import { house, openOneHouse, seller } from '../../testing/one-house.ts'
 
 openOneHouse()
@@ -14,13 +13,4 @@ test('a sale is created and edited with a rate finer than a basis point', async 
   expect(body).toMatchObject({ charges: { taxBasisPoints: 887.5, taxOn: 'both' } })
   expect((await edit(body['id'], 662.5)).body).toMatchObject({ charges: { taxBasisPoints: 662.5 } })
   expect((await create(887.555)).body['detail']).toContain('up to two decimals')
-})
-
-test('an upgraded deployment asks for the feature first, and still takes whole basis points', async () => {
-  const { group } = house.cluster.state
-  group.features = group.features.filter((feature) => feature !== featureNumberOf('invoices'))
-  const { body, status } = await create(888)
-  expect(status).toBe(201)
-  for (const refused of [await create(887.5), await edit(body['id'], 887.5)])
-    expect(refused).toMatchObject({ status: 422, body: { detail: expect.stringContaining('--upgrade') } })
 })

@@ -3,7 +3,6 @@ import type { SaleId } from '../../../protocol/ids.ts'
 import type { SaleChangeBody } from '../../../protocol/sales/sale-answers.ts'
 import { otherLots } from '../../../protocol/sales/sale-modes.ts'
 import { type Command, noSection, type Reply } from '../../../state-cluster/index.ts'
-import { featureOffAnswer, isFeatureOn } from '../../engine/access/features.ts'
 import { findSale } from '../../engine/access/sale-access.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import { actorOf, propose } from '../../engine/http/call-parts.ts'
@@ -25,8 +24,6 @@ export const wholeSaleHandlers = {
     return moveDate(call, sale.id, { ...move, request: { act: 'extend_sale', wish: `${byMs}` } }, body)
   },
   async moveSale(call, { from, to, ...body }, sale) {
-    const feature = from === undefined ? 'interruptions' : 'moved_dates'
-    if (!(await isFeatureOn(call.cluster, feature))) return featureOffAnswer(feature)
     const move =
       from === undefined
         ? { shifts: [], seenVersion: sale.version ?? 1, postponedToMs: to }

@@ -17,7 +17,6 @@ import type {
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { findPracticeSale, isPractice } from '../../../protocol/sales/practice.ts'
 import { type Cluster, ClusterError, keys, reads, type SaleView } from '../../../state-cluster/index.ts'
-import { isPeopleOn } from '../../engine/access/features.ts'
 import { isStaff, listPermissions, may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
 import { dependOnKeys } from '../../engine/dependencies.ts'
@@ -169,7 +168,6 @@ async function findInvoices(search: Search, numbers: InvoiceNumbers): Promise<Fo
 
 async function findPeople(search: Search): Promise<Found<FoundPerson>> {
   const { chosen, cluster, identity, kind, number, practiceSale, text } = search
-  if (!(await isPeopleOn(cluster))) return { items: [] }
   const sales = search.sales.filter((sale) => may(identity, 'paddles.read', sale))
   const items: FoundPerson[] = []
   let isCut = false

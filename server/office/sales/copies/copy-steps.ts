@@ -5,7 +5,6 @@ import { letterKinds } from '../../../../protocol/office/billing/letter-terms.ts
 import { isOfAnyDemo } from '../../../../protocol/sales/demo.ts'
 import { belongsTo, formatPracticeGuestId } from '../../../../protocol/sales/practice.ts'
 import { type Cluster, type Command, type Rejected, reads } from '../../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../../engine/access/features.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import { derive } from '../../../engine/http/derived-ids.ts'
 import { isDebt, omitWaiting, readItems } from '../../billing/customers/positions.ts'
@@ -78,8 +77,7 @@ async function findDebtors(
   personIds: readonly SubjectId[],
 ): Promise<Set<SubjectId>> {
   const sale = await cluster.read(reads.sale, { saleId: to })
-  if (!sale?.terms.needsApproval || wishes.practice || !(await isFeatureOn(cluster, 'customer_accounts')))
-    return new Set()
+  if (!sale?.terms.needsApproval || wishes.practice) return new Set()
   const overdue = (await readItems(cluster, { personIds })).filter(
     (item) =>
       item.kind === 'invoice' &&
@@ -126,7 +124,6 @@ async function giveToCopies(
   { from, to }: Copying,
   paddles: Paddles,
 ): Promise<Paddles | Rejected> {
-  if (!(await isFeatureOn(cluster, 'own_records'))) return paddles
   const nameCopy = (id: SubjectId): SubjectId => formatPracticeGuestId(to, derive('practice guest', to, id))
   const guests = paddles.map(({ bidderId }) => ({ fromId: bidderId, id: nameCopy(bidderId) }))
   const reply = await cluster.propose(firstGroup(cluster), { type: 'copy_guests', from, guests })

@@ -7,7 +7,6 @@ import type { UnsoldLotsBody } from '../../../../protocol/office/copies.ts'
 import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import { isPractice, practicePrefix } from '../../../../protocol/sales/practice.ts'
 import { type Cluster, reads, type SaleView, saleFault } from '../../../../state-cluster/index.ts'
-import { featureOffAnswer, isFeatureOn } from '../../../engine/access/features.ts'
 import { may } from '../../../engine/access/policy.ts'
 import { findSale } from '../../../engine/access/sale-access.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
@@ -68,7 +67,7 @@ export function copyHandlers(
     listUnsoldLots: (call, _, { id }) => listUnsold(call, id),
     moveLots: async (call, { lots, to, ...changes }, sale) =>
       (await refuseTarget(call, sale, to)) ??
-      changeLots(moving, call, {
+      changeLots(moving, {
         ...beginWork(call, sale.id),
         ...limitReserves(call, sale),
         to,
@@ -76,9 +75,9 @@ export function copyHandlers(
         changes,
       }),
     returnLots: (call, { lots }, { id }) =>
-      changeLots(marking, call, { ...beginWork(call, id), action: 'return', lots }),
+      changeLots(marking, { ...beginWork(call, id), action: 'return', lots }),
     restoreLots: (call, { lots }, { id }) =>
-      changeLots(marking, call, { ...beginWork(call, id), action: 'restore', lots }),
+      changeLots(marking, { ...beginWork(call, id), action: 'restore', lots }),
     deleteLot: async (call, body, sale) =>
       sendBackDeleted(marking, call, await plain.deleteLot(call, body, sale)),
     async removeSale(call, body, sale) {
@@ -102,12 +101,7 @@ function limitReserves({ identity }: Call, sale: SaleView): Pick<Carrying, 'hidd
 const identifyWork = ({ sender }: LotWork, content: unknown): string =>
   deriveIntentId(JSON.stringify(content), sender.subject, sender.requestId)
 
-async function changeLots<Work extends LotWork>(
-  job: IntentJob<Work>,
-  call: Call,
-  work: Work,
-): Promise<HttpAnswer> {
-  if (!(await isFeatureOn(call.cluster, 'customer_accounts'))) return featureOffAnswer('customer_accounts')
+async function changeLots<Work extends LotWork>(job: IntentJob<Work>, work: Work): Promise<HttpAnswer> {
   return jsonAnswer(200, (await job.run(identifyWork(work, work), work)).result)
 }
 
@@ -119,11 +113,6 @@ async function copySale(
   askedAtMs: number,
 ): Promise<HttpAnswer> {
   const { closesAt, guests, lots, practice } = body
-  const feature = practice || lots === 'none' ? 'whole_gala' : 'customer_accounts'
-  if (!(await isFeatureOn(call.cluster, feature))) return featureOffAnswer(feature)
-  // An older server could take the work over, and would ignore `replace`.
-  if (body.replace && !(await isFeatureOn(call.cluster, 'public_pickup')))
-    return featureOffAnswer('public_pickup')
   if (closesAt !== undefined && closesAt <= askedAtMs) return invalid('closesAt must be in the future')
   const detail = saleFault(copySaleTerms(sale.terms, body, askedAtMs, await findZone(call.cluster, sale)))
   if (detail !== undefined) return problemAnswer('terms_invalid', { detail })
@@ -169,7 +158,6 @@ async function refuseTarget(call: Call, source: SaleView, to: SaleId): Promise<H
 }
 
 async function hideSale(call: Call, sale: SaleView, isHidden: boolean): Promise<HttpAnswer> {
-  if (!(await isFeatureOn(call.cluster, 'whole_gala'))) return featureOffAnswer('whole_gala')
   const reply = await sendToBook(call, sale, 'hide_sale', { isHidden })
   if (!reply.ok)
     return rejectionAnswer(reply, {
@@ -199,15 +187,13 @@ async function endPractice(cluster: Cluster, saleId: SaleId): Promise<void> {
     const reply = await proposeStep(cluster, saleId, { type: 'end_practice', saleId })
     if (!reply.ok || reply.type !== 'sale_progress' || reply.isDone) break
   }
-  if (await isFeatureOn(cluster, 'own_records'))
-    for (const groupId of cluster.groups) await cluster.propose(groupId, { type: 'discard_guests', saleId })
+  for (const groupId of cluster.groups) await cluster.propose(groupId, { type: 'discard_guests', saleId })
 }
 
 /** If the server dies before this, the old sale still lists the lots as moved, and staff can restore them there. */
 async function sendBackDeleted(job: IntentJob<Marking>, call: Call, answer: HttpAnswer): Promise<HttpAnswer> {
   const saleId = call.params['id'] as SaleId
-  if (answer.status !== 204 || isPractice(saleId) || !(await isFeatureOn(call.cluster, 'customer_accounts')))
-    return answer
+  if (answer.status !== 204 || isPractice(saleId)) return answer
   const deleted = (await call.cluster.read(reads.deletedReceipts, { saleId })).flatMap(
     (id) => lotOfId(id) ?? [],
   )

@@ -6,7 +6,7 @@ import { systemClock } from '../../../../lib/runtime/clock.ts'
 import type { AuctionView } from '../../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../../protocol/ids.ts'
 import type { LotBatchBody } from '../../../../protocol/sales/lot-batch.ts'
-import { type Cluster, featureNumberOf, openSingleNode } from '../../../../state-cluster/index.ts'
+import { type Cluster, openSingleNode } from '../../../../state-cluster/index.ts'
 import { TestHouse } from '../../../testing/test-server.ts'
 
 const dataDir = mkdtempSync(join(tmpdir(), 'martillo-batch-'))
@@ -224,28 +224,4 @@ test("BATCH4: a draft's default times give way to a schedule, and a lot's own ti
   const closes = (await sale.lots()).map((lot) => lot.closesAt - closesAt)
   expect(closes.slice(0, 3)).toEqual([0, 60_000, 120_000])
   expect(closes[3]).toBeGreaterThan(50 * hour)
-})
-
-test('BATCH1: while the feature is off, a batch adds lots in order and says what else needs it', async () => {
-  const old = await TestHouse.open()
-  try {
-    const { group } = old.cluster.state
-    group.features = group.features.filter((feature) => feature !== featureNumberOf('catalogue'))
-    const ask = (path: string, body?: object) => old.ask(path, { token: old.operatorToken, body })
-    const { id } = (await ask('/sales', { title: 'Old', closesEveryMs: 60_000 })).body
-    const send = (lots: object[]) => ask(`/sales/${id}/lots/batch`, { lots, defaults: { durationMs: hour } })
-    await send(entries('10 1'))
-    expect((await send(entries('1 2'))).body['lots']).toMatchObject([
-      { outcome: 'unchanged' },
-      { outcome: 'added' },
-    ])
-    const closes = ((await ask(`/sales/${id}/lots`)).body['lots'] as AuctionView[]).map(
-      ({ closesAt }) => closesAt,
-    )
-    expect(closes).toEqual(closes.toSorted((one, other) => one - other))
-    expect(Math.max(...closes) - Math.min(...closes)).toBeGreaterThanOrEqual(120_000)
-    expect((await send([{ lot: '1', title: 'New' }])).body['detail']).toContain('--upgrade')
-  } finally {
-    await old.close()
-  }
 })

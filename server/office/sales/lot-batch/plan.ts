@@ -121,18 +121,12 @@ export class BatchPlanner {
     this.#noteIgnored(at, read.ignoredFields)
     const { lot, ...body } = read.body
     const { requestId, subject } = this.#sender()
-    if (subject !== sale.sellerId && !this.#numbers.hasCatalogue)
-      return refusedStep(
-        lot,
-        'not_the_seller',
-        'until the feature catalogue is on, only the seller who created the sale may add lots to it',
-      )
     const inherited = termsOfSection(sale.terms, body.section)
     const { opensAt, softClose } = (inherited.closesAtMs === undefined && batch.defaults) || {}
     const takesSoftClose = softClose !== undefined && (body.format ?? 'english') === 'english'
     const defaults = { ...(opensAt !== undefined && { opensAt }), ...(takesSoftClose && { softClose }) }
     const given = { ...defaults, ...body }
-    const { atMs, hasCatalogue } = this.#numbers
+    const { atMs } = this.#numbers
     const isDraft = sale.stage === 'draft'
     if (closesAt !== undefined) {
       const opensAtMs = Math.max(given.opensAt ?? inherited.opensAtMs ?? atMs, atMs)
@@ -159,7 +153,7 @@ export class BatchPlanner {
         auctionId,
         terms,
         ...(fields.length > 0 && { private: fields }),
-        ...(closesAt !== undefined && hasCatalogue && !isDraft && { closesAtMs: closesAt }),
+        ...(closesAt !== undefined && !isDraft && { closesAtMs: closesAt }),
         ...pickStaffRole(identityOf(call), sale),
       },
     }
@@ -271,9 +265,8 @@ export class BatchPlanner {
       if (findFault(sale, { ...command.terms, durationMs }) !== undefined) return []
       return [{ lot, opensAtMs: Math.max(command.terms.opensAtMs ?? saleOpensAtMs, atMs) }]
     })
-    const { closes, hasCatalogue } = this.#numbers
-    const canMove = hasCatalogue || closes.every(({ hasOpened }) => hasOpened)
-    return layOut(added, closes, { durationMs, everyMs, isPromised: closesEveryMs !== undefined && canMove })
+    const { closes } = this.#numbers
+    return layOut(added, closes, { durationMs, everyMs, isPromised: closesEveryMs !== undefined })
   }
 
   #withClose(step: Step, { closes }: Layout): Step {
@@ -287,7 +280,7 @@ export class BatchPlanner {
     const ownMs = sale.terms.closesAtMs === undefined ? batch.defaults?.durationMs : undefined
     const durationMs = closesAtMs === undefined ? (ownMs ?? bySchedule) : closesAtMs - opensAtMs
     // Without the exact close, the time until the command is applied would be added to the distances between lots.
-    const exact = closesAtMs !== undefined && this.#numbers.hasCatalogue && { closesAtMs }
+    const exact = closesAtMs !== undefined && { closesAtMs }
     return { result, command: { ...command, terms: { ...command.terms, durationMs }, ...exact } }
   }
 

@@ -33,12 +33,6 @@ export function batchHandlers(context: BatchContext) {
   } satisfies Partial<Handlers>
 }
 
-const featureOff = (): HttpAnswer =>
-  problemAnswer('not_found', {
-    detail:
-      'changing lots and private fields needs the feature "catalogue": the operator switches it on with `martillo house configure --upgrade`',
-  })
-
 async function batchLots(
   { clock, config }: BatchContext,
   call: Call,
@@ -52,9 +46,6 @@ async function batchLots(
   if (numbers === undefined) return problemAnswer('sale_not_found')
   const planner = new BatchPlanner(request, numbers)
   const { delays, steps } = await planner.plan()
-  const needsFeature = ({ command }: Step, at: number): boolean =>
-    command !== undefined && (command.private !== undefined || numbers.uses[at] !== 'free')
-  if (!numbers.hasCatalogue && steps.some(needsFeature)) return featureOff()
   const isRefused = steps.some(({ result }) => result.outcome === 'refused')
   const applied = batch.dryRun !== true && (!isRefused || batch.skipRefused === true)
   const done = applied ? await run(request, delays, steps) : steps
