@@ -9,7 +9,6 @@ import {
   paymentMethods,
 } from '../../protocol/office/billing/invoice-terms.ts'
 import type { InvoiceBody, InvoiceLineBody } from '../../protocol/office/billing/invoices.ts'
-import { toPlainPosition } from '../../protocol/office/billing/position-terms.ts'
 import { formatPercent } from '../../protocol/sales/charges.ts'
 import { buildPath } from '../core/api/call.ts'
 import { chargeAllInvoices, chargeInvoice } from '../core/billing/cards.ts'
@@ -250,8 +249,7 @@ async function recordMoney(
 ): Promise<void> {
   const { again, keepCredit, method, payment, reason, receivedOn, reference } = options
   const { http, invoice, target } = await openInvoice(id, options, io)
-  // Servers of earlier releases send no position.
-  const { balance, currency, payments, position = toPlainPosition(balance) } = invoice
+  const { balance, currency, payments, position } = invoice
   // A command that is run again must be an identical repeat, although the balance has changed.
   const earlier =
     reference === undefined || again

@@ -14,8 +14,7 @@ data, the keys for tokens and webhooks, and the passwords for mail, texts, cards
 Erase it, or change them: see "Secrets that a removed member knows" in
 docs/operating/member-repairs.md.`
 
-/** A member of release 0.7.0 sends no `problems`. */
-function describeState({ downSince, health, problems = [], state }: MemberBody): string {
+function describeState({ downSince, health, problems, state }: MemberBody): string {
   if (downSince !== undefined) return `down since ${momentText(downSince)}`
   const labels = problems.map((problem) => plain(describeProblem(problem).label))
   if (health === 'fault') return labels.join(', ')
@@ -61,13 +60,10 @@ function printMembers(io: Io, body: MembersBody): void {
   ])
   printLine(io, table(columns, rows))
   printLine(io, `\n${describeSafety(body)}`)
-  for (const { name, problems = [] } of body.members)
+  for (const { name, problems } of body.members)
     for (const problem of problems) printLine(io, plain(`${name}: ${describeProblem(problem).advice}`))
   if (body.keyAwaits?.length)
-    printLine(
-      io,
-      `The members' new key has not reached ${body.keyAwaits.join(', ')} yet. Each must be up, and newer than 0.7.0.`,
-    )
+    printLine(io, `The members' new key has not reached ${body.keyAwaits.join(', ')} yet. Each must be up.`)
 }
 
 export function registerMemberVerbs(program: Command, io: Io): void {

@@ -4,7 +4,6 @@
  */
 
 import { sleep, systemClock } from '../../lib/runtime/clock.ts'
-import type { SignInMethodsBody } from '../../protocol/http/page-answers.ts'
 import type { ReportRun } from '../../protocol/operating/reports.ts'
 import { withHiddenReplaced } from '../../protocol/values/visible-text.ts'
 import { apiOf } from '../core/api/index.ts'
@@ -105,10 +104,10 @@ export class ReportRuns {
     this.#io = io
   }
 
-  /** The organisation's time zone. A server of an earlier release has none, so it is UTC. */
+  /** The organisation's time zone. */
   async fetchTimeZone(): Promise<string> {
-    const methods: Partial<SignInMethodsBody> = await (await patientHttp(this.#target)).signInMethods()
-    return methods.organisation?.timeZone ?? 'UTC'
+    const methods = await (await patientHttp(this.#target)).signInMethods()
+    return methods.organisation.timeZone ?? 'UTC'
   }
 
   /** Waits until the server's clock, which may be behind this machine's, has passed the end of a period so far. */

@@ -6,7 +6,6 @@ import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
 import { detailsOf } from '../../protocol/auctions/lot-details.ts'
 import { noCharges } from '../../protocol/sales/charges.ts'
 import { TestHouse } from '../../server/testing/test-server.ts'
-import { featureNumberOf } from '../../state-cluster/index.ts'
 import { padPng } from '../../tests/support/pictures.ts'
 import { ClientError, HouseHttp } from '../core/index.ts'
 import { startVerb, temporaryFolder } from './testing/harness.ts'
@@ -283,26 +282,6 @@ it('leaves out a new lot whose number a colleague has taken since the check', as
     stdout: expect.stringContaining('has just added a lot with this number'),
   })
   expect((await readViews(id)).map(({ title }) => title)).toEqual(['Jug', 'Telescope'])
-})
-
-it('only adds lots while the catalogue feature is off', async () => {
-  const { group } = house.cluster.state
-  const { features } = group
-  group.features = features.filter((feature) => feature !== featureNumberOf('catalogue'))
-  onTestFinished(() => {
-    group.features = features
-  })
-  const id = await create()
-  const file = save('c.csv', 'lot,title,opening,reserve,Donor\n10,Lamp,10,20,\n2,Rug,10,,Pat\n1,Jug,10,,')
-  for (let run = 0; run < 2; run += 1)
-    expect(await sale('import', id, file, '--opens-at', '+10m')).toMatchObject({ code: 0 })
-  expect(await load(id, '1,Jug,99\n11,Kite,10')).toMatchObject({
-    code: 1,
-    stdout: expect.stringContaining('--upgrade'),
-  })
-  const views = await readViews(id)
-  expect(views.map(({ openingBid }) => openingBid)).toEqual([1_000, 1_000, 1_000, 1_000])
-  expect(views.toSorted((a, b) => a.closesAt - b.closesAt)).toEqual(views)
 })
 
 it('corrects cells and numbers, and imports the rest', async () => {

@@ -1,7 +1,7 @@
 /** Links that sign a browser in. The secret is in the fragment, which browsers do not send to servers. */
 import type { Command } from 'commander'
 import type { SubjectId } from '../../protocol/ids.ts'
-import { type HouseHttp, type HouseHttpOptions, ProblemError } from '../core/index.ts'
+import type { HouseHttp, HouseHttpOptions } from '../core/index.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 
@@ -36,21 +36,13 @@ async function connectAsOperator(
 
 async function printOperatorLink(target: Target, io: Io): Promise<void> {
   const http = await connectAsOperator(target)
-  const created = await http.createOwnSignInLink().catch((error: unknown) => {
-    // An older server, or an upgraded one whose new features are still off.
-    if (error instanceof ProblemError && error.problem.code === 'not_found') return undefined
-    throw error
-  })
-  const { code, expiresAt } = created ?? (await http.createSignInCode())
+  const { code, expiresAt, url } = await http.createOwnSignInLink()
   // Without a public URL the server names the host that we called, and cannot know a proxy's path prefix.
-  const isPublic = created !== undefined && new URL(created.url).host !== new URL(target.url).host
-  const link = isPublic ? created.url : signInLink(target.url, code)
+  const isPublic = new URL(url).host !== new URL(target.url).host
+  const link = isPublic ? url : signInLink(target.url, code)
   if (target.isJson) return printJson(io, { link, expiresAt })
   printLine(io, link)
-  note(
-    io,
-    `The link works once, within 10 minutes${created === undefined ? ", on the server's machine" : ''}.`,
-  )
+  note(io, 'The link works once, within 10 minutes.')
 }
 
 /**

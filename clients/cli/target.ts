@@ -208,7 +208,7 @@ export class Target {
   async bidder(name: string | undefined): Promise<{ readonly token: string }> {
     const token = await this.#findOrRegister(name)
 
-    // A server of release 0.7.0 names the others only on a socket. A command that needs only HTTP must work without one.
+    // The socket only tells which servers share the token, so a command that needs only HTTP must work without one.
     const session = this.session(undefined, { helloTimeoutMs: addressesTimeoutMs })
     this.#shareOnHello(session, name, token)
     await session.opened().catch(() => {})

@@ -185,7 +185,7 @@ function recordsOf(table: TableName, page: ExportBody): readonly TableRecord<Tab
     for (const { at, isOptional, isText, name } of fields) {
       const value = row?.[at]
       const isValid = isText ? typeof value === 'string' : Number.isSafeInteger(value)
-      // An older server or state node lacks the columns that were added since.
+      // During an upgrade, a server or a state node may lack a column that this release added.
       if (!isValid && !(isOptional && value == null)) throw badData(`a row without a valid ${name}`)
       record[name] = value ?? undefined
     }

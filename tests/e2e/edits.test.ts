@@ -1,11 +1,7 @@
-import { spawn } from 'node:child_process'
-import { join } from 'node:path'
-import { afterAll, expect, onTestFinished, test } from 'vitest'
+import { afterAll, expect, test } from 'vitest'
 import { startVerb, temporaryFolder } from '../../clients/cli/testing/harness.ts'
 import { applyEvent } from '../../clients/core/lots/auction-state.ts'
 import { ann, client, house, openOneHouse, seller } from '../../server/testing/one-house.ts'
-import { eventually } from '../../server/testing/test-server.ts'
-import { keptReleases, type Release, unpackRelease } from '../support/releases.ts'
 
 openOneHouse()
 const folder = temporaryFolder()
@@ -50,7 +46,7 @@ test('a watcher that applies the events has the same view as a new snapshot, als
   const compare = async () => {
     const { body: view } = await house.ask(`/auctions/${id}`)
     await watcher.find(({ seq }) => seq === view['seq'])
-    const events = watcher.frames.filter(({ auctionId, type }) => auctionId === id && type !== 'resync')
+    const events = watcher.frames.filter(({ auctionId }) => auctionId === id)
     expect((events as never[]).reduce(applyEvent, first as never)).toEqual(view)
     return view
   }
@@ -93,23 +89,4 @@ test('auction edit changes only what it is given', async () => {
     tags: ['oak'],
     item: { year: 1968, description: 'Brass' },
   })
-})
-
-test('EDIT9 a client of release 0.3.0 sees the edit as a snapshot, and the events after it', async () => {
-  const id = await house.createAuction({ title: 'Clok', openingBid: 100, durationMs: 600_000 })
-  const release = keptReleases().find(({ version }) => version === '0.3.0') as Release
-  const main = unpackRelease(release, join(folder.path, 'old'))
-  const old = spawn(process.execPath, [main, 'watch', id, '--json'], { env: env() })
-  let printed = ''
-  old.stdout.on('data', (text) => {
-    printed += text
-  })
-  const sees = (text: string) => eventually(() => printed.includes(text) || old.exitCode !== null)
-  onTestFinished(() => void old.kill())
-  await sees('"Clok"')
-  await edit(id, { title: 'Clock' })
-  await sees('"Clock"')
-  await bid(id, 800)
-  await sees('bid_placed')
-  expect(printed.match(/(?<=^\{"type":")\w+/gm)).toEqual(['snapshot', 'snapshot', 'bid_placed'])
 })

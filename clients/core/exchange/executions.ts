@@ -1,9 +1,7 @@
 /** Works out from a trader's stream what their orders traded, because the response to an order says only what is left. */
 import type { Side } from '../../../protocol/exchange/exchange.ts'
-import type { OwnTradeBody } from '../../../protocol/exchange/exchange-answers.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
 import type { StreamEventBody } from '../../../protocol/socket/server-frames.ts'
-import { callRoute } from '../api/call.ts'
 import { ClientError, ProblemError } from '../errors.ts'
 import type { HouseHttp, StreamQuery } from '../http/http.ts'
 
@@ -13,7 +11,7 @@ export type OrderEndReason = Extract<OrderEvent, { readonly type: 'order_ended' 
 
 /** Amounts are in minor units of the quote asset. */
 export interface Traded {
-  /** Absent if the order was placed before the events that were read. */
+  /** Absent for a replacement, whose events do not name it. */
   readonly side: Side | undefined
   readonly filled: number
   /** Rounded to a minor unit, and 0 if nothing was traded. */
@@ -29,14 +27,10 @@ export interface Execution extends Traded {
   readonly cancelled: readonly { readonly lots: number; readonly reason: OrderEndReason }[]
 }
 
-export type OwnTrade = Omit<OwnTradeBody, 'side'> & Pick<Traded, 'side'>
-
 /** Enough for nearly every order that was just placed. */
 const latestEvents = 50
 /** A server responds to an order or a batch well within this time. */
 const longestOrderMs = 10_000
-/** The number of an account's events in which an older server's client looks for trades. */
-const recentEvents = 500
 
 async function readEvents(
   http: Pick<HouseHttp, 'stream'>,
@@ -118,34 +112,4 @@ export async function readExecutions(
     if (error instanceof ClientError || error instanceof ProblemError) return new Map()
     throw error
   }
-}
-
-/** A trader's recent trades in a book, the latest first. */
-export async function readOwnTrades(http: HouseHttp, bookId: string): Promise<readonly OwnTrade[]> {
-  try {
-    return (await callRoute(http, 'GET /books/:id/own-trades', { id: bookId })).trades
-  } catch (error) {
-    // During an upgrade from 0.10.0, a server may lack the route, or its state nodes the read.
-    const isOlder = error instanceof ProblemError && ['not_found', 'unavailable'].includes(error.code)
-    if (isOlder) return await readTradesFromEvents(http, bookId)
-    throw error
-  }
-}
-
-async function readTradesFromEvents(http: Pick<HouseHttp, 'stream'>, bookId: string): Promise<OwnTrade[]> {
-  const placed = new Map<string, { readonly side: Side; readonly serverTime: number }>()
-  const trades: OwnTrade[] = []
-  for (const event of await readEvents(http, bookId, { last: recentEvents })) {
-    const key = `${event.session}/${event.number}`
-    if (event.type === 'order_accepted') placed.set(key, event)
-    if (event.type !== 'order_filled') continue
-
-    const order = placed.get(key)
-    trades.unshift({
-      ...event,
-      side: order?.side,
-      isLater: event.isMaker || order?.serverTime !== event.serverTime,
-    })
-  }
-  return trades
 }

@@ -11,7 +11,6 @@ import { type Entry, type OpenedEntry, openEntry, verifyEntry } from '../../../p
 import type { TreeHead } from '../../../protocol/ledger/merkle.ts'
 import { type Primitives, ProofError, type Sha256 } from '../../../protocol/ledger/primitives.ts'
 import { callRoute } from '../api/call.ts'
-import { ProblemError } from '../errors.ts'
 import type { HouseHttp } from './http.ts'
 
 const pageEntries = 200
@@ -108,12 +107,7 @@ export function* bundleOf(sha256: Sha256, { ledger, lines }: Audit): Generator<s
  * `HouseHttp`.
  */
 export async function buyerDataOf(http: HouseHttp, id: string) {
-  const buyer = await callRoute(http, 'GET /buyers/:id/export', { id }).catch((error: unknown) => {
-    // A server of release 0.3.0 has only the shorter response.
-    if (error instanceof ProblemError && error.problem.status === 404)
-      return callRoute(http, 'GET /buyers/:id/data', { id })
-    throw error
-  })
+  const buyer = await callRoute(http, 'GET /buyers/:id/export', { id })
   const events: unknown[] = []
   for (let after = '0'; ; ) {
     const page = await http.stream(`account/${id}`, { after, limit: pageEntries })

@@ -89,9 +89,9 @@ describe('HouseHttp', () => {
     expect(calls[0]?.headers).not.toHaveProperty('idempotency-key')
   })
 
-  it('takes the arguments of manage and extend as version 0.1.0 did', async () => {
+  it('takes a key for manage and extend, and a number as the extension', async () => {
     const { http, calls } = house({ status: 200, body: {} }, { status: 200, body: {} })
-    await http.manage('a' as AuctionId, 'pause', 'first' as RequestId)
+    await http.manage('a' as AuctionId, 'pause', {}, 'first' as RequestId)
     await http.extend('a' as AuctionId, 5000, 'second' as RequestId)
     expect(calls.map(({ body, headers }) => [body, headers['idempotency-key']])).toEqual([
       ['{}', 'first'],

@@ -108,10 +108,10 @@ export interface StreamQuery {
   readonly from?: number
   /** Only events before this time (epoch ms). */
   readonly to?: number
-  /** For an account: starts this many events before its end in each group. A server before 0.8.0 ignores it. */
+  /** For an account: starts this many events before its end in each group. */
   readonly last?: number
   readonly limit?: number
-  /** Only events of this sale and its lots. A server before 0.8.0 ignores it. */
+  /** Only events of this sale and its lots. */
   readonly saleId?: string
   /** Only events of this type. */
   readonly type?: StreamEventBody['type']
@@ -499,11 +499,9 @@ export class HouseHttp extends HttpRequester {
   manage(
     auctionId: AuctionId,
     action: AuctionAction,
-    terms: HttpRequestOf<'manageAuction'> | RequestId = {},
+    terms: HttpRequestOf<'manageAuction'> = {},
     key?: RequestId,
   ): Promise<AuctionView> {
-    // Version 0.1.0 took the key as the third argument.
-    if (typeof terms === 'string') return this.manage(auctionId, action, {}, terms)
     return callRoute(this, `POST /auctions/:id/${action}`, {
       id: auctionId,
       body: terms,

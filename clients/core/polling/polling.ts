@@ -102,14 +102,10 @@ class PolledSocket implements Socket {
     }
   }
 
-  /**
-   * Reads what `hello` would say. The request also makes the server count this session as a client. Servers before release
-   * 0.7.0 send only `Date`.
-   */
+  /** Reads what `hello` would say. The request also makes the server count this session as a client. */
   async #readServer(): Promise<Greeting> {
     const { headers } = (await this.#http.exchange('GET', '/readyz')).response
-    const midSecond = Date.parse(headers.get('date') ?? '') + 500
-    const serverTime = Number(headers.get('server-time')) || midSecond || this.#options.clock.nowMs()
+    const serverTime = Number(headers.get('server-time')) || this.#options.clock.nowMs()
     const id = headers.get('token-subject')
     const roles = headers.get('token-roles')?.split(',') ?? []
     const otherUrls = parseOtherUrls(headers.get(otherUrlsHeader))
@@ -146,7 +142,6 @@ class PolledSocket implements Socket {
       case 'sync_time': {
         const server = await this.#readServer().catch(() => Promise.reject(new Error('not ready')))
         const { cutOff, otherUrls, serverTime } = server
-        // A server of release 0.7.0 names no addresses over HTTP, which must not erase those that are known.
         this.#emit({ type: 'server_status', cutOff, otherUrls } as ServerFrame)
         return this.#emit({ type: 'time', replyTo, t0: frame.t0, t1: serverTime, t2: serverTime })
       }

@@ -1,8 +1,9 @@
 /** Lists a trader's recent trades in a book, and announces those of orders that were waiting. */
 import type { JSX } from 'preact'
 import { useEffect, useRef } from 'preact/hooks'
-import type { BookBody } from '../../../protocol/exchange/exchange-answers.ts'
-import { type OwnTrade, readOwnTrades, sumFills } from '../../core/exchange/executions.ts'
+import type { BookBody, OwnTradeBody } from '../../../protocol/exchange/exchange-answers.ts'
+import { callRoute } from '../../core/api/call.ts'
+import { sumFills } from '../../core/exchange/executions.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Loaded } from '../base/ui/load.tsx'
@@ -11,11 +12,11 @@ import { momentInWords } from '../base/words.ts'
 import { describeQuantity, describeTraded, formatQuoted } from './execution-words.ts'
 
 export function OwnTrades({ book }: { readonly book: BookBody }): JSX.Element {
-  const trades = useLive((http) => readOwnTrades(http, book.id), [book.id])
+  const trades = useLive((http) => callRoute(http, 'GET /books/:id/own-trades', { id: book.id }), [book.id])
   return (
     <section class="panel" aria-label={t`Your recent trades`}>
       <h2>{t`Your recent trades`}</h2>
-      <Loaded from={trades}>{(found) => <TradeList trades={found} quote={book.quote} />}</Loaded>
+      <Loaded from={trades}>{(found) => <TradeList trades={found.trades} quote={book.quote} />}</Loaded>
     </section>
   )
 }
@@ -24,7 +25,7 @@ function TradeList({
   trades,
   quote,
 }: {
-  readonly trades: readonly OwnTrade[]
+  readonly trades: readonly OwnTradeBody[]
   readonly quote: string
 }): JSX.Element {
   const app = useApp()

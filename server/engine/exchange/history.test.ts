@@ -139,58 +139,6 @@ test('ORDER7 a batch on a socket may name other books of its market only', async
   })
 })
 
-/** Opens a market and a socket, on which the test chooses each frame's id. */
-async function openTrading() {
-  const bookId = await openMarket(house)
-  const marketId = bookId.replace(':gold', '')
-  const socket = await client({ token: ann })
-
-  const sendFrame = async (frame: object) => {
-    const count = socket.frames.length
-    socket.send({ bookId, marketId, ...frame })
-    await socket.until(() => socket.frames.length > count, 'the response')
-    return socket.frames.at(-1)
-  }
-  const sendRefused = async (frame: object) => {
-    house.cluster.failure = 'overloaded'
-    expect(await sendFrame(frame)).toMatchObject({ code: 'overloaded' })
-    house.cluster.failure = undefined
-  }
-  return { marketId, sendFrame, sendRefused }
-}
-
-const single = { type: 'place_order', ...buy, number: 1 }
-const cancelOne = { type: 'cancel_order', number: 1 }
-const cancelAll = { type: 'cancel_orders', upTo: Number.MAX_SAFE_INTEGER }
-const inBatch = (request: object) => ({ type: 'batch_orders', requests: [request] })
-
-test.each(
-  [single, inBatch(single)].flatMap((order) =>
-    [cancelOne, cancelAll, inBatch(cancelOne)].map((cancellation) => ({ order, cancellation })),
-  ),
-)('ORDER8 a refused $order.type does not rest after its $cancellation.type', async (frames) => {
-  const { marketId, sendFrame, sendRefused } = await openTrading()
-  const order = { ...frames.order, id: 1_001 }
-  await sendRefused(order)
-  await sendFrame({ ...frames.cancellation, id: 1_002 })
-
-  expect(await sendFrame(order)).toMatchObject({ code: 'outcome_unknown', final: true })
-  expect((await house.ask(`/accounts/${marketId}`, { token: ann })).body['orders']).toEqual([])
-  expect(await sendFrame({ ...single, id: 1_003 })).toMatchObject({ type: 'order_placed' })
-})
-
-test('ORDER8 a program that reuses its frame ids loses no order', async () => {
-  const { sendFrame, sendRefused } = await openTrading()
-  expect(await sendFrame({ ...cancelOne, id: 2 })).toMatchObject({ code: 'order_not_found' })
-  await sendRefused({ ...cancelAll, id: 3 })
-  await sendRefused({ ...cancelAll, id: 3 })
-  await sendFrame({ ...cancelAll, id: 3 })
-
-  await sendRefused({ ...single, id: 1 })
-  for (const number of [1, 2])
-    expect(await sendFrame({ ...single, id: 1, number })).toMatchObject({ type: 'order_placed' })
-})
-
 test('ORDER2 the outcome is unknown if it cannot be read', async () => {
   const bookId = await playHistory()
   const socket = await client({ token: ann })

@@ -27,7 +27,6 @@ import { privateEventFrame, publicEventFrame, wireStanding } from '../frames/fra
 import { showsWatchers } from '../jobs/watcher-counts.ts'
 import type { Holder } from '../limits/budget.ts'
 import { eventsMax, type TailEvent } from './event-tail.ts'
-import { buildPrompt } from './older-clients.ts'
 import { OwnReads } from './own-reads.ts'
 import type { RecentBids } from './recent-bids.ts'
 import { SnapshotFrames } from './snapshot-frames.ts'
@@ -73,12 +72,12 @@ export class CatchUp {
     this.#ownReads = new OwnReads(context)
   }
 
-  /** Responds to the subscription's frame. With `isAgain`, it replaces one on the same socket. */
+  /** Responds to the subscription's frame. */
   async start(
     subscription: Subscription,
     replyTo: FrameId,
     since: Position | undefined,
-    { isAgain, wantsRecent }: { readonly isAgain: boolean; readonly wantsRecent: boolean },
+    wantsRecent: boolean,
   ): Promise<void> {
     const { session, topic } = subscription
     const { auctionId } = topic
@@ -88,12 +87,12 @@ export class CatchUp {
       if (since !== undefined) {
         const own = this.#own(session, auctionId, since)
         if (own !== undefined) this.#owe(subscription, await own)
-        if (hasEnded(subscription) || this.#resumeFromTail(subscription, replyTo, since, isAgain)) return
+        if (hasEnded(subscription) || this.#resumeFromTail(subscription, replyTo, since)) return
 
         // Another subscriber's read may be about to fill the tail.
         if (topic.reading !== undefined) {
           await topic.reading
-          if (hasEnded(subscription) || this.#resumeFromTail(subscription, replyTo, since, isAgain)) return
+          if (hasEnded(subscription) || this.#resumeFromTail(subscription, replyTo, since)) return
         }
       }
 
@@ -101,7 +100,7 @@ export class CatchUp {
       const missed =
         since === undefined ? undefined : await this.#readFor(topic, this.#missed(subscription, since))
       if (hasEnded(subscription)) return
-      if (since !== undefined && missed !== undefined && !(isAgain && missed[0]?.type === 'auction_edited')) {
+      if (since !== undefined && missed !== undefined) {
         this.#resume(subscription, replyTo, since)
         const page = missed.slice(0, replayPageMax)
         this.#replay(subscription, page)
@@ -166,15 +165,14 @@ export class CatchUp {
    * Resumes after `since` without a read, because thousands of clients resume here concurrently when another
    * server dies. Returns false if the tail does not have that position.
    */
-  #resumeFromTail(subscription: Subscription, replyTo: FrameId, since: Position, isAgain: boolean): boolean {
+  #resumeFromTail(subscription: Subscription, replyTo: FrameId, since: Position): boolean {
     const { session, topic } = subscription
     const missed = topic.tail.after(since)
-    if (missed === undefined || (isAgain && missed[0]?.prompt !== undefined)) return false
+    if (missed === undefined) return false
 
     this.#resume(subscription, replyTo, since)
-    for (const { seq, frame, prompt } of missed) {
+    for (const { seq, frame } of missed) {
       session.send(frame)
-      if (prompt !== undefined) session.send(prompt)
       subscription.fromSeq = seq
       this.#sendOwn(subscription)
     }
@@ -285,9 +283,7 @@ export class CatchUp {
   #replay(subscription: Subscription, events: readonly PublicEvent[]): void {
     for (const event of events) {
       if (event.seq !== subscription.fromSeq + 1) this.resync(subscription, before(event))
-      const { frame, prompt } = tailEvent(event)
-      subscription.session.send(frame)
-      if (prompt !== undefined) subscription.session.send(prompt)
+      subscription.session.send(tailEvent(event).frame)
       subscription.fromSeq = event.seq
       this.#sendOwn(subscription)
     }
@@ -384,7 +380,7 @@ export function see(subscription: Subscription, event: Position | undefined): vo
 
 export function tailEvent(event: PublicEvent): TailEvent {
   const frame = encodeServerFrame(publicEventFrame(event))
-  return { seq: event.seq, epoch: event.epoch, frame, prompt: buildPrompt(event) }
+  return { seq: event.seq, epoch: event.epoch, frame }
 }
 
 /** A bidder needs no response for an unchanged auction in which it has no bid. */

@@ -13,8 +13,6 @@ import type { Position } from '../../../state-cluster/engine.ts'
 
 export interface TailEvent extends Position {
   readonly frame: EncodedFrame
-  /** Sent after `frame`, for clients that do not know the event (older-clients.ts). */
-  readonly prompt?: EncodedFrame | undefined
 }
 
 /** Recent events kept in memory per auction, about one second of a busy one. Older events are read from the history. */

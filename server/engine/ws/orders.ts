@@ -33,7 +33,6 @@ import {
 import { findRetryRefusal, isRetry, noRecord, readOutcomes } from '../frames/order-outcomes.ts'
 import { faultMessage, faultOf } from '../http/answers.ts'
 import type { Answer, Asked, CommandContext, Commands } from './commands.ts'
-import type { TradingFrame } from './overtaken-orders.ts'
 import { refuse, refuseByFault } from './refuse.ts'
 import type { SocketSession } from './socket-session.ts'
 
@@ -65,8 +64,6 @@ export class Orders {
   }
 
   ask(session: SocketSession, subject: SubjectId, frame: OrderRequest): void {
-    if (refuseIfOvertaken(session, frame)) return
-
     const marketId = findMarket(frame)
     const epoch = session.tradingEpochs.get(keyOf(marketId, frame.session))
     const added = this.#context.cluster.add(this.#groupOf(marketId), orderCommand(subject, frame, epoch))
@@ -85,7 +82,6 @@ export class Orders {
       })
       return
     }
-    if (refuseIfOvertaken(session, frame)) return
 
     const groupId = this.#groupOf(marketId)
     const commands = batchCommands(subject, frame, session.tradingEpochs.get(keyOf(marketId, ofSession)))
@@ -164,7 +160,6 @@ export class Orders {
       refuse(session, replyTo, { code, message: faultMessage(outcome) })
       return
     }
-    session.overtakenOrders?.noteCancellations(findMarket(frame), frame)
     this.#charge(session, frame, outcome)
     metrics.orders.add(1, { outcome: outcome.ok ? 'accepted' : outcome.code })
     metrics.orderSeconds.observe((clock.monotonicMs() - sinceMs) / 1000)
@@ -217,7 +212,6 @@ export class Orders {
     }
     if (fault !== undefined) refuse(session, replyTo, { code: faultOf(fault), message: faultMessage(fault) })
     else {
-      session.overtakenOrders?.noteCancellations(findMarket(frame), frame)
       this.#sendWithOutcomes(session, frame, replies, (found) => {
         const answers = [...batchAnswers(replies, found)]
         return encodeServerFrame({ type: 'orders_batched', replyTo, bookId, session: ofSession, answers })
@@ -272,16 +266,7 @@ export class Orders {
   }
 }
 
-const findMarket = (frame: TradingFrame): string =>
+const findMarket = (frame: OrderRequest): string =>
   'marketId' in frame ? frame.marketId : marketOf(frame.bookId)
-
-/** Returns whether it has refused the frame. */
-function refuseIfOvertaken(session: SocketSession, frame: TradingFrame): boolean {
-  if (!session.overtakenOrders?.review(findMarket(frame), frame)) return false
-
-  const message = 'a later cancellation has overtaken this order, so this attempt was not applied'
-  refuse(session, frame.id, { code: 'outcome_unknown', message, final: true })
-  return true
-}
 
 const keyOf = (marketId: string, session: number): string => `${marketId} ${session}`
