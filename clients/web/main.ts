@@ -9,7 +9,6 @@ import './base/old-browsers.ts'
 import './base/no-eval.ts'
 import './base/ui/translation.ts'
 import { type App, type Connected, connect, heedBrowser } from './base/app.ts'
-import { hasLiveReads } from './base/features.ts'
 import { identityStore } from './base/identity.ts'
 import { loadFallback } from './base/load-fallback.ts'
 import { refuseNewerFields } from './base/newer-fields.ts'
@@ -169,8 +168,7 @@ function follow(): void {
   })
   // An upgrade restarts the server, so the page finds out when it connects again.
   let mayBeOutdated = mayBeFromCache
-  house.session.on('hello', ({ canReadLive, otherUrls }) => {
-    hasLiveReads.value = canReadLive === true
+  house.session.on('hello', ({ otherUrls }) => {
     if (otherUrls) prepareForFailover([house.session.url, ...house.session.otherUrls])
     if (mayBeOutdated) window.setTimeout(checkRelease, releaseCheckSpreadMs * Math.random())
     mayBeOutdated = true

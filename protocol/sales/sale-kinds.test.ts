@@ -3,7 +3,7 @@ import { findSaleDefaults, findSaleKind, findTraits } from './sale-kinds.ts'
 import { saleBodies } from './sale-terms.ts'
 
 const kinds = ['timed', 'silent', 'live'] as const
-const charity = { isAuctionHouse: false, hasFeature: () => true }
+const charity = { isAuctionHouse: false }
 
 test('KIND1: a sale without a mode is timed, and its catalogue can hide closed lots', () => {
   expect(findSaleKind({})).toBe('timed')
@@ -13,7 +13,7 @@ test('KIND1: a sale without a mode is timed, and its catalogue can hide closed l
 test.each(kinds)(
   'KIND2: the defaults of a %s sale create one, and limit no bid in an auction house',
   (kind) => {
-    const defaults = findSaleDefaults(kind, { ...charity, isAuctionHouse: true })
+    const defaults = findSaleDefaults(kind, { isAuctionHouse: true })
     expect(findSaleKind(saleBodies.createSale.strict().parse({ title: 'Farm', ...defaults }))).toBe(kind)
     expect(defaults.refusesImplausibleBids).toBeUndefined()
   },
@@ -26,9 +26,6 @@ test('KIND2: other organisations refuse implausible bids at their events', () =>
   ])
 })
 
-test('KIND2: a default waits for its feature', () => {
+test('KIND2: a late bid in a timed sale extends only its own lot', () => {
   expect(findSaleDefaults('timed', charity).extendsAlone).toBe(true)
-  expect(findSaleDefaults('timed', { ...charity, hasFeature: () => false })).toEqual({
-    closesEveryMs: 30_000,
-  })
 })

@@ -116,37 +116,14 @@ const saleDefaults: Readonly<Record<SaleKind, SaleDefaults>> = {
   },
 }
 
-type DefaultFeature =
-  | 'catalogue'
-  | 'sale_day'
-  | 'one_account'
-  | 'timed_sales'
-  | 'public_pickup'
-  | 'advance_bids'
-
-/** The defaults that a deployment refuses until its upgrade is finished. */
-const neededFeatures: Readonly<Record<string, DefaultFeature>> = {
-  softClose: 'catalogue',
-  mode: 'sale_day',
-  refusesImplausibleBids: 'one_account',
-  selfPaddlesFrom: 'one_account',
-  extendsAlone: 'timed_sales',
-  allowsLowerMaximum: 'timed_sales',
-  showsCollection: 'public_pickup',
-  showsAdvanceBids: 'advance_bids',
-}
-
 interface Organiser {
   readonly isAuctionHouse: boolean
-  readonly hasFeature: (name: DefaultFeature) => boolean
 }
 
-export function findSaleDefaults(kind: SaleKind, { hasFeature, isAuctionHouse }: Organiser): SaleDefaults {
-  const terms = Object.entries(saleDefaults[kind]).filter(([name]) => {
-    // An auction house opens low on purpose, so a hundred times the opening bid is no slip of the finger.
-    if (name === 'refusesImplausibleBids' && isAuctionHouse) return false
-    const feature = neededFeatures[name]
-    return feature === undefined || hasFeature(feature)
-  })
+export function findSaleDefaults(kind: SaleKind, { isAuctionHouse }: Organiser): SaleDefaults {
+  // An auction house opens low on purpose, so a hundred times the opening bid is no slip of the finger.
+  const terms = Object.entries(saleDefaults[kind]).filter(
+    ([name]) => name !== 'refusesImplausibleBids' || !isAuctionHouse,
+  )
   return Object.fromEntries(terms)
 }

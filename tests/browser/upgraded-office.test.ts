@@ -1,17 +1,16 @@
-/** The office in Chromium, on a data directory that release 0.3.0 wrote, before and after the new features are on. */
+/** The office in Chromium, on a data directory that release 0.3.0 wrote. */
 import { expect, onTestFinished, test } from 'vitest'
 import type { SaleId } from '../../protocol/ids.ts'
-import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { hasChromium, openChromium } from '../support/browser.ts'
-import { findButton, findLink, openOfficeTab, toCsvFile, waitForText } from '../support/journey.ts'
+import { findButton, findLink, toCsvFile, waitForText } from '../support/journey.ts'
 import { refuseWebhooks } from '../support/kept-start.ts'
 import { removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { readPart, unpackFiles } from '../support/releases.ts'
 import { screens, tokenFor } from './views.ts'
 
 test.runIf(hasChromium())(
-  'a sale runs before the upgrade is finished, and the office finishes it',
+  'the office has every feature on the data of an old release, without a press',
   async () => {
     const dataDir = temporaryFolder()
     unpackFiles(readPart('0.3.0', 'start-stopped'), dataDir)
@@ -34,47 +33,26 @@ test.runIf(hasChromium())(
 
     const seller = await open(`sign-in/${await tokenFor(house, 'sam', 'seller')}`)
     await findLink(seller, 'Office').click()
-    await waitForText(seller, 'Ask an operator to switch them on.')
     await findLink(seller, 'New sale').click()
     await seller.getByLabel('Title').fill('Clocks')
     await findButton(seller, 'Create sale').click()
     await seller.waitForURL(/#\/manage\//)
     const id = seller.url().split('/').at(-1) as SaleId
+    await waitForText(seller, 'Until then, only staff can see it.')
     await findLink(seller, 'Catalogue').click()
     const file = toCsvFile(['Lot', 'Title', 'Starting bid', 'Donor'], [[1, 'Clock', 40, 'Pat']])
     await seller.getByLabel('Catalogue file').setInputFiles(file)
     await findButton(seller, 'Review changes').click()
-    await waitForText(seller, 'Private columns are left out')
     await findButton(seller, 'Import').click()
     await findButton(seller, 'Edit 1').waitFor()
-    await findButton(seller, 'Add a lot').click()
-    await seller.getByRole('dialog').getByLabel('Title').fill('Watch')
-    await seller.getByRole('dialog').getByLabel('Opening bid').fill('10')
-    await findButton(seller, 'Save and close').click()
-    await findButton(seller, 'Edit 2').waitFor()
+    expect((await http.catalogue(id)).lots).toMatchObject([{ title: 'Clock', private: { donor: 'Pat' } }])
 
     const guest = await open('account')
     await guest.getByLabel('Your name').fill('Li')
     await guest.getByLabel('E-mail').fill('li@example.com')
     await findButton(guest, 'Register').click()
-    await waitForText(guest, 'Welcome, Li. Your e-mail address was not saved')
-    await guest.goto(`${house.url}/#/auction/${lotIdOf(id, '1')}`)
-    await findButton(guest, 'Place bid').click()
-    await expect
-      .poll(async () => (await http.auction(lotIdOf(id, '1'))).bidCount, { timeout: 60_000 })
-      .toBe(1)
-
-    const operator = await open(`sign-in/${house.operatorToken()}`)
-    await openOfficeTab(operator, 'People')
-    await findButton(operator, 'Switch the new features on').click()
-    await findButton(operator, 'Switch on').click()
-    await operator.getByRole('region', { name: 'Finish the upgrade' }).waitFor({ state: 'detached' })
-    expect((await http.house()).featuresOff).toEqual([])
-    await openOfficeTab(operator, 'Sales')
-    await findLink(operator, 'New sale').click()
-    await operator.getByLabel('Title').fill('Gala')
-    await findButton(operator, 'Create sale').click()
-    await waitForText(operator, 'Until then, only staff can see it.')
+    await waitForText(guest, 'Welcome, Li.')
+    expect((await http.people()).people).toContainEqual(expect.objectContaining({ email: 'li@example.com' }))
     expect(pageErrors).toEqual([])
   },
 )

@@ -121,7 +121,7 @@ export async function openSale(
   const { id } = await seller.createSale({
     ...(hasKinds
       ? {
-          ...findSaleDefaults(kind, { hasFeature, isAuctionHouse: !isFundraiser }),
+          ...findSaleDefaults(kind, { isAuctionHouse: !isFundraiser }),
           ...terms[kind],
           ...setPace(kind, everyMs),
           coverPicture: imageOf(`cover-${kind}`, 820),

@@ -58,8 +58,6 @@ export interface Progress {
 export interface ImportPlan<File extends Photo = Photo> extends Comparison<File> {
   readonly sale: SaleBody
   readonly request: Pick<HttpRequestOf<'batchLots'>, 'defaults' | 'reason'>
-  /** Set if the deployment cannot edit lots yet, so that they are only added. */
-  readonly isAddOnly?: true
 }
 
 export interface Comparison<File extends Photo = Photo> {

@@ -6,7 +6,6 @@
  */
 
 import { multiplierMax } from '../../../protocol/auctions/multiplier.ts'
-import type { PageFeature } from '../../../protocol/http/page-answers.ts'
 import { provenanceMax } from '../../../protocol/limits.ts'
 import type { Amount } from '../../../protocol/money.ts'
 
@@ -41,8 +40,8 @@ interface LotField {
   readonly stored?: FieldStorage
   /** Adds a text field to a group of the lot's form. A term is locked there after the first bid. */
   readonly editor?: { readonly group: 'amounts' | 'facts'; readonly hint: string }
-  /** Pages offer the field only for the lots of a sale, and while this feature is on. */
-  readonly feature?: PageFeature
+  /** Pages offer the field only for the lots of a sale. */
+  readonly needsSale?: true
   /** Bidders never see it. */
   readonly isSecret?: true
   /** Only some sales have it. In other sales, its headings are unknown ones. */
@@ -112,7 +111,7 @@ const table = {
       group: 'amounts',
       hint: 'The number of units. Bids and the reserve are for one, and the winner pays for all. A change cancels bids that were left in advance.',
     },
-    feature: 'timed_sales',
+    needsSale: true,
   },
   increment: {
     label: 'Bid increment',
@@ -156,7 +155,7 @@ const table = {
     ],
     exportHeading: 'closes with',
     stored: { place: 'terms', name: 'closingGroup', type: 'text' },
-    feature: 'timed_sales',
+    needsSale: true,
   },
   chargeclass: {
     label: 'Charge class',

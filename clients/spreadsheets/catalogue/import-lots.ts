@@ -12,12 +12,11 @@ import { lotIdOf, lotsPerBatchMax } from '../../../protocol/sales/lots.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { splitBatches } from '../../core/batches.ts'
 import type { HouseHttp } from '../../core/http/http.ts'
-import { addOneByOne, planAdditions } from './add-only.ts'
 import { compareLots, type ImportPlan, type PlannedLot, type Progress } from './compare-lots.ts'
 import type { Fields, FileLot, SaleLot } from './lots.ts'
 import { type ChosenLots, type Photo, pendingUrl } from './photos.ts'
 import { cellProblem, type Problem } from './problems.ts'
-import { isUnsupported, readSaleLots } from './sale-lots.ts'
+import { readSaleLots } from './sale-lots.ts'
 import { listImages, placePhotos, type UploadOptions, uploadPhotos } from './upload-photos.ts'
 
 export type { ImportPlan, Progress }
@@ -124,26 +123,20 @@ export async function planImport<File extends Photo>(
     errors: [...comparison.errors, ...checkSchedule(sale, added.length, request)],
   }
   if (plan.errors.length > 0) return plan
-  // Private fields and the number of a withdrawn lot need the `catalogue` feature, so the server is always asked about them.
+
+  // Only the server can judge a lot's own closing time, or the number of a withdrawn lot.
   const taken = new Set(stored.map(({ lot }) => lot))
-  const firstPrivate = added.find(({ terms }) => terms.private !== undefined)
-  try {
-    const isPlain = ({ lot, terms }: PlannedLot): boolean =>
-      terms.closesAt === undefined && !taken.has(lot) && lot !== firstPrivate?.lot
-    const unasked = new Set(
-      isQuick && fileLots[0]?.terms === undefined ? added.slice(1, -1).filter(isPlain) : [],
+  const isPlain = ({ lot, terms }: PlannedLot): boolean => terms.closesAt === undefined && !taken.has(lot)
+  const unasked = new Set(
+    isQuick && fileLots[0]?.terms === undefined ? added.slice(1, -1).filter(isPlain) : [],
+  )
+  const lots = await send(http, plan, 'check', onProgress, unasked)
+  const errors = lots
+    .filter(isInvalid)
+    .map(({ code, detail = code, lot, row }) =>
+      cellProblem('lot_rejected', { row }, `lot ${lot} was rejected: ${detail}`, detail),
     )
-    const lots = await send(http, plan, 'check', onProgress, unasked)
-    const errors = lots
-      .filter(isInvalid)
-      .map(({ code, detail = code, lot, row }) =>
-        cellProblem('lot_rejected', { row }, `lot ${lot} was rejected: ${detail}`, detail),
-      )
-    return { ...plan, lots, errors }
-  } catch (error) {
-    if (!isUnsupported(error)) throw error
-    return planAdditions(plan, taken)
-  }
+  return { ...plan, lots, errors }
 }
 
 /** A refusal is an error in the file unless the lot's bids or its end are the cause. */
@@ -227,14 +220,11 @@ export async function runImport<File extends Photo>(
 ): Promise<readonly PlannedLot<File>[]> {
   if (plan.errors.length > 0) throw new Error('a plan with errors cannot be run')
 
-  // If lots cannot be edited, a second run could not add a missing photo.
-  const options = { upload, onProgress, onPhotoFailed: plan.isAddOnly ? undefined : onPhotoFailed }
-  const uploaded = await uploadPhotos(listUploads(plan), options)
+  const uploaded = await uploadPhotos(listUploads(plan), { upload, onProgress, onPhotoFailed })
   const lots = plan.lots.map((lot) => (isSent(lot) ? placePhotos(lot, uploaded) : lot))
 
   for (const { lot } of lots.filter(({ act, outcome }) => act === 'withdraw' && outcome === 'changed'))
     await withdraw(http, plan.sale, lot)
-  if (plan.isAddOnly) return addOneByOne(http, { ...plan, lots }, onProgress)
 
   const stored = await readSaleLots(http, plan.sale.id)
   return send(http, { ...plan, lots: mergePrivate(refuseTaken(lots, stored), stored) }, 'lots', onProgress)

@@ -66,7 +66,6 @@ type NoticeCode =
   | 'field_unknown'
   | 'photo_unmatched'
   | 'lots_withdrawn'
-  | 'private_unsupported'
   // `detail` is the lot's number.
   | 'rows_joined'
   // `detail` is the row's quantity.

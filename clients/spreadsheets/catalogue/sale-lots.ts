@@ -3,16 +3,9 @@ import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
-import { ProblemError } from '../../core/errors.ts'
 import type { HouseHttp } from '../../core/http/http.ts'
 import { listStoredIn, readStored } from './fields.ts'
 import type { SaleLot } from './lots.ts'
-
-/** Whether the server is too old for a catalogue request, or has the `catalogue` feature off. */
-export const isUnsupported = (error: unknown): boolean =>
-  error instanceof ProblemError &&
-  (['not_found', 'method_not_allowed'].includes(error.problem.code) ||
-    /\bfeature\b/.test(`${error.problem.title} ${error.problem.detail}`))
 
 async function readPages<Lot>(
   read: (query: { after?: string; limit: number }) => Promise<{ lots: readonly Lot[]; next?: string }>,
@@ -50,12 +43,6 @@ export function toSaleLot(view: AuctionView): SaleLot {
   }
 }
 
-/** The lots in catalogue order, for staff. A server that cannot list reserves and private fields gives the public terms. */
-export async function readSaleLots(http: HouseHttp, saleId: SaleId): Promise<SaleLot[]> {
-  try {
-    return await readPages((query) => http.catalogue(saleId, query))
-  } catch (error) {
-    if (!isUnsupported(error)) throw error
-    return (await readLotViews(http, saleId)).map(toSaleLot)
-  }
-}
+/** The lots in catalogue order, for staff. */
+export const readSaleLots = (http: HouseHttp, saleId: SaleId): Promise<SaleLot[]> =>
+  readPages((query) => http.catalogue(saleId, query))

@@ -8,8 +8,6 @@ import type { SubjectId } from '../../../protocol/ids.ts'
 import type { ReachBody } from '../../../protocol/office/reach.ts'
 import { findRehearsalOf } from '../../../protocol/sales/practice.ts'
 import { buyerDataOf } from '../../core/http/audit.ts'
-import { ifMissing } from '../base/buyer-panels.ts'
-import { isFeatureOn } from '../base/features.ts'
 import type { Identity } from '../base/identity.ts'
 import { promiseAlerts, promiseOwnMail, useOwnReach } from '../base/mail-promise.ts'
 import { language, t } from '../base/text.ts'
@@ -48,18 +46,7 @@ export function ContactPanel(
     const details = readContactForm(form, methods.required, saved.current)
     const changes = { ...details, language }
     if (buyer === undefined) await app.http.registerBuyer(changes)
-    else
-      await app.http.changeBuyer(buyer.id, changes).catch((error: unknown) => {
-        // Until an upgraded deployment switches contact details on, only registering again can change a name.
-        if (Object.keys(details).length > 1) throw error
-        ifMissing(error)
-        const { endpoint, interests } = buyer
-        return app.http.registerBuyer({
-          ...details,
-          interests: [...interests],
-          ...(endpoint && { endpoint }),
-        })
-      })
+    else await app.http.changeBuyer(buyer.id, changes)
     if (methods.email && changes.email !== undefined) awaitCode(identity.id, changes.email)
     saved.current = { ...saved.current, ...details }
     if (changes.name !== identity.name) {
@@ -130,7 +117,7 @@ export function NotificationsPanel({ buyer, methods }: SettingsProps): JSX.Eleme
   async function saveInterests(): Promise<string> {
     await app.http.registerBuyer({
       name,
-      ...readInterests(interests.value, methods),
+      ...readInterests(interests.value),
       ...(endpoint && { endpoint }),
     })
     return t`Saved.`
@@ -159,11 +146,9 @@ export function NotificationsPanel({ buyer, methods }: SettingsProps): JSX.Eleme
       {methods.texts && !findRehearsalOf(id) && <TextSwitch buyer={buyer} />}
       <PushSwitch buyerId={id} />
       <Form submit={t`Save`} onSubmit={saveInterests}>
-        <InterestsField text={interests} methods={methods} />
+        <InterestsField text={interests} />
       </Form>
-      {buyer.interests.length > 0 && isFeatureOn('interest_notices', methods) && (
-        <MatchAlerts buyer={buyer} />
-      )}
+      {buyer.interests.length > 0 && <MatchAlerts buyer={buyer} />}
       <details class="details">
         <summary>{t`Webhooks`}</summary>
         <Webhooks buyerId={id} first={endpoint} />

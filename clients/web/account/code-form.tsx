@@ -13,7 +13,6 @@ import { identityOf, usesOffice } from '../base/identity.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton, Checkbox, FieldError, Form, TextField } from '../base/ui/form.tsx'
-import { useLive } from '../base/ui/use-live.ts'
 import { explainClosedWay, requestCode } from './request-code.ts'
 import { askWhoYouAre } from './who-are-you.tsx'
 
@@ -70,8 +69,6 @@ export function CodeForm({ alerts = false, email, next, onConfirmed }: CodeFormP
   const code = useSignal('')
   const signOutOthers = useSignal(false)
   const note = useSignal('')
-  const methods = useLive((http) => http.signInMethods()).data
-  const canSignOut = !alerts && methods !== undefined && methods.upgradeWaits !== true
   const box = useRef<HTMLDivElement>(null)
   useLayoutEffect(() => box.current?.querySelector('input')?.focus(), [])
 
@@ -128,7 +125,7 @@ export function CodeForm({ alerts = false, email, next, onConfirmed }: CodeFormP
               : t`Look in the inbox of ${email}, and in its spam folder.`
           }
         />
-        {canSignOut && <Checkbox label={t`End my sessions on all other devices`} checked={signOutOthers} />}
+        {!alerts && <Checkbox label={t`End my sessions on all other devices`} checked={signOutOthers} />}
       </Form>
       <p class="message" role="status">
         {note.value}

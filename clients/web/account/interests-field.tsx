@@ -3,10 +3,8 @@
 import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
-import type { SignInMethodsBody } from '../../../protocol/http/page-answers.ts'
 import { interestsMax, tagLengthMax } from '../../../protocol/limits.ts'
 import { callRoute } from '../../core/api/call.ts'
-import { isFeatureOn } from '../base/features.ts'
 import { t } from '../base/text.ts'
 import { FieldError, TextField } from '../base/ui/form.tsx'
 import { useLive } from '../base/ui/use-live.ts'
@@ -20,45 +18,39 @@ const matchesCounted = 10
 const matchesShown = 3
 
 /** Saving interests asks for notices of their matches. Throws `FieldError` for the field named `interests`. */
-export function readInterests(
-  text: string,
-  methods: SignInMethodsBody,
-): { readonly interests: string[]; readonly interestNotices?: true } {
+export function readInterests(text: string): {
+  readonly interests: string[]
+  readonly interestNotices?: true
+} {
   const interests = tagsOf(text)
   if (interests.length > interestsMax)
     throw new FieldError('interests', t`Use up to ${interestsMax} interests.`)
   if (interests.some((interest) => interest.length > tagLengthMax))
     throw new FieldError('interests', t`Each interest can have up to ${tagLengthMax} characters.`)
 
-  const asksForNotices = interests.length > 0 && isFeatureOn('interest_notices', methods)
-  return { interests, ...(asksForNotices && { interestNotices: true }) }
+  return { interests, ...(interests.length > 0 && { interestNotices: true }) }
 }
 
 interface InterestsFieldProps {
   /** The interests, separated by commas. */
   readonly text: Signal<string>
-  readonly methods: SignInMethodsBody
   /** The field is in a closed disclosure, so it reads nothing yet. */
   readonly isHidden?: boolean
 }
 
-export function InterestsField({ text, methods, isHidden }: InterestsFieldProps): JSX.Element {
+export function InterestsField({ text, isHidden }: InterestsFieldProps): JSX.Element {
   // Each preview is a search, and most readers of this page came for something else.
   const isInUse = useSignal(false)
   const beginUse = (): void => {
     isInUse.value = true
   }
 
-  const matchesWords = isFeatureOn('delivered_notices', methods)
-  const hint = matchesWords
-    ? t`Words to find in a lot’s title or tags, separated by commas. Matching auctions appear on your account page.`
-    : t`Separate tags with commas. Matching auctions appear on your account page.`
-  const isHelping = matchesWords && !isHidden
+  const hint = t`Words to find in a lot’s title or tags, separated by commas. Matching auctions appear on your account page.`
   return (
     <div class="interests" onFocusIn={beginUse}>
       <TextField label={t`Interests`} name="interests" value={text} optional hint={hint} />
-      {isHelping && <OfferedTags text={text} onPress={beginUse} />}
-      {isHelping && isInUse.value && <Previews text={text.value} />}
+      {!isHidden && <OfferedTags text={text} onPress={beginUse} />}
+      {!isHidden && isInUse.value && <Previews text={text.value} />}
     </div>
   )
 }

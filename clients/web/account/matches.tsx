@@ -22,7 +22,6 @@ export function MatchesPanel({ buyerId }: { readonly buyerId: SubjectId }): JSX.
     (http) => callRoute(http, 'GET /buyers/:id', { id: buyerId, query: { matches: 'true' } }),
     [buyerId],
   )
-  // A server of an earlier release lists none.
   const matches = buyer.data?.matches
   if (matches === undefined) return null
 
@@ -43,8 +42,7 @@ export function MatchesPanel({ buyerId }: { readonly buyerId: SubjectId }): JSX.
 }
 
 function MatchLine({ match }: { readonly match: Match }): JSX.Element {
-  // A server of an earlier release matches only tags.
-  const { auctionId, tags, interests = tags, title } = match
+  const { auctionId, interests = [], title } = match
   const { auction, isStale } = useWatchedLot(auctionId)
   return (
     <li>

@@ -9,25 +9,18 @@ import type { ComponentChildren, JSX } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { isBiddingOpen } from '../../../protocol/auctions/advance-bids.ts'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
-import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
-import { addCapped, type Total, type UnitPrice } from '../../../protocol/money.ts'
+import type { Total, UnitPrice } from '../../../protocol/money.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
-import type { PurchasesBody } from '../../../protocol/sales/sale-answers.ts'
-import { type HouseHttp, isEnded } from '../../core/index.ts'
+import { isEnded } from '../../core/index.ts'
 import { readOwnLots } from '../../core/lots/read-own-lots.ts'
 import { headline } from '../auction/auction-card.ts'
 import { LotTime } from '../auction/lot-card.tsx'
 import { markInWords, markOf, markResult, markView, type OwnMark, outdateMark } from '../auction/own-mark.ts'
-import { allPages } from '../base/all-pages.ts'
-import type { App } from '../base/app.ts'
 import { bidMoney, describeLotTotal } from '../base/bid-money.ts'
-import { ifMissing } from '../base/buyer-panels.ts'
 import { isShownHere } from '../base/rehearsal.ts'
 import { hashOf } from '../base/route.ts'
 import { staleAfterMs } from '../base/stale-mark.ts'
 import { t } from '../base/text.ts'
-import { useApp } from '../base/ui/app-context.ts'
-import { Loaded } from '../base/ui/load.tsx'
 import { LotPrice, Money } from '../base/ui/money.tsx'
 import { Picture } from '../base/ui/picture.tsx'
 import { useLive } from '../base/ui/use-live.ts'
@@ -39,7 +32,6 @@ import { useFollowedLots } from './use-followed-lots.ts'
 import './account.css'
 
 const linesStep = 20
-const salesMax = 20
 
 interface LineProps {
   readonly auction: AuctionView
@@ -161,16 +153,9 @@ function useIsStale(isLive: boolean): boolean {
   return isStale
 }
 
-/** `showsCosts` adds the cost of the wins in each sale, for a deployment that has no bills until its upgrade is finished. */
-export function OwnBids({
-  buyerId,
-  showsCosts,
-}: {
-  readonly buyerId: string
-  readonly showsCosts: boolean
-}): JSX.Element {
+export function OwnBids({ buyerId }: { readonly buyerId: string }): JSX.Element {
   const count = useSignal(linesStep)
-  const { data, error } = useOwnBids(buyerId, showsCosts ? Number.POSITIVE_INFINITY : count.value)
+  const { data, error } = useOwnBids(buyerId, count.value)
   const { ended = [], mayBeStale = false, results = [], running = [] } = data ?? {}
   // Rows stay in place from the first bid button until the last lot has closed, unless the order of closing changes.
   const isDefending = useRef(false)
@@ -181,74 +166,29 @@ export function OwnBids({
     ...results.map((lot) => <ResultLine key={lot.id} lot={lot} />),
     ...ended.map((lot) => <RunningLine key={lot.id} own={lot} mayBeStale={mayBeStale} />),
   ]
-  const won = results.filter((lot) => markResult(lot).status === 'won' && lotOfId(lot.id))
   return (
-    <>
-      <section
-        class="panel stack"
-        aria-labelledby="own-bids-title"
-        data-steady={isDefending.current || undefined}
-      >
-        <h2 id="own-bids-title">{t`Your bids`}</h2>
-        <ol class="my-bids" ref={list} aria-labelledby="own-bids-title" hidden={lines.length === 0}>
-          {lines.slice(0, count.value)}
-        </ol>
-        {(lines.length > count.value || data?.hasMore) && (
-          <button
-            type="button"
-            class="button button-wide"
-            onClick={() => {
-              count.value += linesStep
-            }}
-          >{t`Show more`}</button>
-        )}
-        <p class="hint" role="status" hidden={error === undefined && lines.length > 0}>
-          {error ?? (data === undefined ? t`Loading…` : lines.length === 0 && t`Your bids will appear here.`)}
-        </p>
-        {data !== undefined && lines.length === 0 && <a class="button" href="#/">{t`Browse the lots`}</a>}
-      </section>
-      {showsCosts && won.length > 0 && <Costs won={won.map(({ id }) => id)} />}
-    </>
-  )
-}
-
-async function readCost(http: HouseHttp, { identity }: App, id: SaleId) {
-  const sale = await http.sale(id)
-  const pages = await allPages<string, PurchasesBody>((query) => http.purchases(id, query))
-  const own = pages
-    .flatMap(({ purchases }) => purchases)
-    .filter(({ bidderId, sharedWith = [] }) => [bidderId, ...sharedWith].some((id) => id === identity?.id))
-  return { ...sale, own, total: own.reduce((sum, { total }) => addCapped(sum, total), 0) }
-}
-
-/** Amounts in different currencies are never added up. */
-function Costs({ won }: { readonly won: readonly AuctionId[] }): JSX.Element {
-  const app = useApp()
-  const load = useLive(
-    async (http) => {
-      const sales = [...new Set(won.flatMap((id) => lotOfId(id)?.saleId ?? []))].slice(0, salesMax)
-      const costs = await Promise.all(sales.map((id) => readCost(http, app, id).catch(ifMissing)))
-      return costs.filter((cost) => cost !== undefined)
-    },
-    [won.join()],
-  )
-  return (
-    <section class="panel stack" aria-label={t`Totals by sale`}>
-      <h2>{t`Totals by sale`}</h2>
-      <Loaded from={load}>
-        {(costs) =>
-          costs.map(({ currency, id, own, title, total }) => (
-            <p class="my-total" key={id}>
-              <span>
-                <a href={hashOf({ page: 'sale', id })}>{title}</a>
-                <span class="hint">{own.map(({ lot }) => t`Lot ${lot}`).join(', ')}</span>
-              </span>
-              <Money amount={total} currency={currency} />
-            </p>
-          ))
-        }
-      </Loaded>
-      <p class="hint">{t`Includes any charges and tax, but not donations or fixed-price items. Payments are not deducted.`}</p>
+    <section
+      class="panel stack"
+      aria-labelledby="own-bids-title"
+      data-steady={isDefending.current || undefined}
+    >
+      <h2 id="own-bids-title">{t`Your bids`}</h2>
+      <ol class="my-bids" ref={list} aria-labelledby="own-bids-title" hidden={lines.length === 0}>
+        {lines.slice(0, count.value)}
+      </ol>
+      {(lines.length > count.value || data?.hasMore) && (
+        <button
+          type="button"
+          class="button button-wide"
+          onClick={() => {
+            count.value += linesStep
+          }}
+        >{t`Show more`}</button>
+      )}
+      <p class="hint" role="status" hidden={error === undefined && lines.length > 0}>
+        {error ?? (data === undefined ? t`Loading…` : lines.length === 0 && t`Your bids will appear here.`)}
+      </p>
+      {data !== undefined && lines.length === 0 && <a class="button" href="#/">{t`Browse the lots`}</a>}
     </section>
   )
 }

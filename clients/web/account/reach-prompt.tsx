@@ -48,7 +48,6 @@ interface QuestionProps {
 function Question({ buyerId, onEnd, onShow }: QuestionProps): JSX.Element | null {
   const app = useApp()
   const box = useRef<HTMLElement>(null)
-  // A server of an earlier release lacks this read, and is asked no further.
   const { data: reach, error } = useLive(
     (http) => callRoute(http, 'GET /buyers/:id/reach', { id: buyerId }),
     [],

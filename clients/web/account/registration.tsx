@@ -9,7 +9,6 @@ import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { newId, ProblemError } from '../../core/index.ts'
 import { AcceptConditions, requireAcceptance } from '../auction/accept-conditions.tsx'
 import { enterAfterSignIn } from '../auction/sale-visit.ts'
-import { isFeatureOn } from '../base/features.ts'
 import { language, t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { FieldError, Form, TextField } from '../base/ui/form.tsx'
@@ -52,11 +51,9 @@ export function Registration({ methods, sale, next }: RegistrationProps): JSX.El
   async function register(): Promise<void> {
     const details = readContactForm(contact, methods.required)
     if (sale !== undefined) requireAcceptance(sale, accepted.value)
-    // An upgraded deployment cannot store contact details until its operator switches them on. The guest can still bid.
-    const isEmailLeftOut = details.email !== undefined && !isFeatureOn('people', methods)
     const body = {
-      ...(isEmailLeftOut ? { name: details.name } : details),
-      ...readInterests(interests.value, methods),
+      ...details,
+      ...readInterests(interests.value),
       ...readEndpoint(endpoint.value),
       language,
       ...(sale && { sale: describeEntry(sale) }),
@@ -72,12 +69,7 @@ export function Registration({ methods, sale, next }: RegistrationProps): JSX.El
     // The sale's page requests a missing paddle again, and shows the reason if it is refused.
     if (sale !== undefined && buyer.paddle === undefined) enterAfterSignIn(sale)
     app.signIn(buyer.token, buyer.name, next)
-    app.say(
-      isEmailLeftOut
-        ? t`Welcome, ${buyer.name}. Your e-mail address was not saved, because this site does not use e-mail yet.`
-        : t`Welcome, ${buyer.name}.`,
-      'good',
-    )
+    app.say(t`Welcome, ${buyer.name}.`, 'good')
   }
 
   return (
@@ -92,7 +84,7 @@ export function Registration({ methods, sale, next }: RegistrationProps): JSX.El
           }}
         >
           <summary>{t`More options`}</summary>
-          <InterestsField text={interests} methods={methods} isHidden={!showsMore.value} />
+          <InterestsField text={interests} isHidden={!showsMore.value} />
           <TextField
             label={t`Webhook`}
             name="endpoint"

@@ -57,8 +57,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Use another address': 'Usar otro correo',
   'We e-mail you when you are outbid or win, and when a lot that you watch is closing.':
     'Te escribimos si superan tu puja, si ganas y cuando va a cerrar un lote que sigues.',
-  'Welcome, {0}. Your e-mail address was not saved, because this site does not use e-mail yet.':
-    'Te damos la bienvenida, {0}. Tu dirección de correo no se ha guardado porque este sitio aún no usa el correo.',
   'Welcome, {0}.': 'Te damos la bienvenida, {0}.',
   'You have not confirmed {0}. If that address is wrong, you will need a member of staff to sign in again. Sign out?':
     'No has confirmado {0}. Si ese correo es incorrecto, necesitarás la ayuda del personal para volver a entrar. ¿Quieres salir?',
@@ -70,7 +68,5 @@ export const spanish: Readonly<Record<string, string>> = {
   'Your name, contact details and watch list are erased, and you get no more messages. You cannot undo this or sign in again.':
     'Se borran tu nombre, tus datos de contacto y los lotes que sigues, y no recibirás más mensajes. No podrás deshacerlo ni volver a entrar.',
   '{0} is not confirmed yet, so it gets no alerts.': '{0} aún no está confirmado, así que no recibe avisos.',
-  'Includes any charges and tax, but not donations or fixed-price items. Payments are not deducted.':
-    'Incluye los cargos e impuestos que haya, pero no donaciones ni artículos a precio fijo. No se descuentan los pagos.',
   Watching: 'Lo sigues',
 }

@@ -39,7 +39,7 @@ export function mergeWatchList(app: App): Promise<void> {
   return merging
 }
 
-/** A bidder without a buyer's record has no list on the server, and neither has anybody before the feature is on. */
+/** A bidder without a buyer's record has no list on the server. */
 const hasNoList = (error: unknown): boolean => isRefusal(error) && error.problem.code === 'not_found'
 
 /** The newest first. */

@@ -100,11 +100,7 @@ export class SaleVisit {
     const request =
       seen?.conditions === undefined
         ? http.enterSale(this.saleId)
-        : acceptConditions(http, this.saleId, seen.conditionsVersion).catch((error: unknown) => {
-            // An upgraded deployment cannot record an acceptance until the feature is on. Its sales have no mode.
-            if (seen.mode !== undefined || isChanged(error)) throw error
-            return http.enterSale(this.saleId)
-          })
+        : acceptConditions(http, this.saleId, seen.conditionsVersion)
     try {
       const paddle = await request
       // Once the live read has a paddle, it may be newer than this response.

@@ -2,7 +2,7 @@
 import { signal } from '@preact/signals'
 import type { SignInMethodsBody } from '../../../protocol/http/page-answers.ts'
 import type { App } from './app.ts'
-import { serverFeatures } from './features.ts'
+import { featuresOn } from './features.ts'
 import { followLive } from './follow-live.ts'
 
 export type Organisation = SignInMethodsBody['organisation']
@@ -36,7 +36,7 @@ export const pageTitle = signal('')
 
 export function setOrganisation(site: SignInMethodsBody): void {
   organisation.value = site.organisation
-  serverFeatures.value = site
+  featuresOn.value = site.featuresOn
   publicUrl.value = site.publicUrl
   takesCards.value = site.cards === true
   sendsMail.value = site.email

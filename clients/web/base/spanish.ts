@@ -555,8 +555,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Seller or clerk': 'Vendedor o asistente',
   'Sending your bid…': 'Enviando tu puja…',
   'Sending…': 'Enviando…',
-  'Separate tags with commas. Matching auctions appear on your account page.':
-    'Separa las etiquetas con comas. Las subastas que coincidan aparecen en la página de tu cuenta.',
   'Server {0}: bids waited up to {1} ms, and its clock was off by up to {2} ms.':
     'Servidor {0}: las pujas esperaron hasta {1} ms y su reloj se desvió hasta {2} ms.',
   'Set trusted keys': 'Indicar claves de confianza',
@@ -761,7 +759,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Too many requests. Please wait a moment and try again.':
     'Demasiadas solicitudes. Espera un momento e inténtalo de nuevo.',
   Total: 'Total',
-  'Totals by sale': 'Totales por remate',
   'Tracking number': 'Número de seguimiento',
   Trades: 'Operaciones',
   'Trades appear here as they happen.': 'Las operaciones aparecen aquí en cuanto se hacen.',

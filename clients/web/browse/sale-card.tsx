@@ -29,14 +29,8 @@ export async function readSales(
   newest: number,
   current?: 'true',
 ): Promise<readonly SaleBody[]> {
-  if (newest <= pageLimitMax) {
-    const [{ sales }, { featuresOn }] = await Promise.all([
-      callRoute(http, 'GET /sales', { query: { current, newest } }),
-      http.signInMethods(),
-    ])
-    // A server that names no features may have ignored the query, and sent its oldest sales.
-    if (featuresOn !== undefined) return sales
-  }
+  if (newest <= pageLimitMax)
+    return (await callRoute(http, 'GET /sales', { query: { current, newest } })).sales
 
   const pages = await allPages<string, SalesBody>((query) => http.sales(query))
   return pages.flatMap(({ sales }) => sales).reverse()

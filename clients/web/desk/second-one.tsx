@@ -6,7 +6,6 @@ import type { UnderbidsBody } from '../../../protocol/office/copies.ts'
 import { lotIdOf } from '../../../protocol/sales/lots.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../core/api/index.ts'
-import { isFeatureOn } from '../base/features.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
@@ -32,9 +31,8 @@ interface SecondProps {
   readonly onDone: () => void
 }
 
-export function SecondOneButton(props: Omit<SecondProps, 'onDone'>): JSX.Element | null {
+export function SecondOneButton(props: Omit<SecondProps, 'onDone'>): JSX.Element {
   const open = useOpenDialog()
-  if (!isFeatureOn('whole_gala')) return null
 
   const label = props.lot === undefined ? t`Sell a second one` : t`Sell a second one of lot ${props.lot}`
   const showDialog = (close: () => void): JSX.Element => (

@@ -45,7 +45,7 @@ function applyPurchase(lot: AuctionView, purchase: Purchase): AmendedLot {
 
 export function useResults(sale: SaleBody, rostrum: Rostrum): Results {
   const { data } = useLive(
-    async (http) => (sale.mode === undefined ? [] : listPurchases(http, sale.id, true)),
+    async (http) => (sale.mode === undefined ? [] : listPurchases(http, sale.id)),
     [sale.id, sale.mode],
   )
 

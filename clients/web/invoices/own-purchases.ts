@@ -7,21 +7,16 @@ import type { HouseHttp } from '../../core/index.ts'
 import type { StandingLine } from '../auction/standing.ts'
 import { allPages } from '../base/all-pages.ts'
 import { ifMissing } from '../base/buyer-panels.ts'
-import { isFeatureOn } from '../base/features.ts'
 import { money } from '../base/money-text.ts'
 import { isShownHere } from '../base/rehearsal.ts'
 import { t } from '../base/text.ts'
 
-export const hasInvoices = async (http: HouseHttp): Promise<boolean> =>
-  isFeatureOn('invoices', await http.signInMethods())
-
-/** Returns the live and void purchases that the buyer won in one auction. Empty while the feature is off. */
+/** Returns the live and void purchases that the buyer won in one auction. */
 export async function readOwnPurchases(
   http: HouseHttp,
   buyerId: string,
   auctionId: string,
 ): Promise<readonly PurchaseRecord[]> {
-  if (!(await hasInvoices(http))) return []
   try {
     const pages = await allPages<string, PurchaseRecordsBody>((page) =>
       callRoute(http, 'GET /auctions/:id/purchases', {

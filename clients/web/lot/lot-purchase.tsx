@@ -24,7 +24,7 @@ import { ActionButton } from '../base/ui/form.tsx'
 import { useLive } from '../base/ui/use-live.ts'
 import { OfferPanel } from '../invoices/account-panels.tsx'
 import { NextStepPanel } from '../invoices/next-step.tsx'
-import { describePurchase, hasInvoices, readOwnPurchases } from '../invoices/own-purchases.ts'
+import { describePurchase, readOwnPurchases } from '../invoices/own-purchases.ts'
 import { LotOrders } from '../orders/lot-orders.tsx'
 
 interface LotPurchaseProps {
@@ -49,7 +49,6 @@ export function LotPurchase(props: LotPurchaseProps): JSX.Element {
 
 function OwnPurchase({ auction, you, identity, onStanding }: LotPurchaseProps): JSX.Element {
   const { data } = useLive(async (http) => {
-    if (!(await hasInvoices(http))) return undefined
     const [purchases, { offers }] = await Promise.all([
       readOwnPurchases(http, identity.id, auction.id),
       listBuyerOffers(http, identity.id),
@@ -103,7 +102,6 @@ async function listChangeable(http: HouseHttp, auctionId: string): Promise<reado
 function SellerInvoices({ auction }: LotPurchaseProps): JSX.Element {
   const dialog = useSignal<JSX.Element | undefined>(undefined)
   const { data } = useLive(async (http) => {
-    if (!(await hasInvoices(http))) return undefined
     const listed = await listInvoices(http, { auctionId: auction.id }).catch(ifMissing)
     return listed && { ...listed, purchases: await listChangeable(http, auction.id) }
   })

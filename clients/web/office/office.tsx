@@ -1,17 +1,16 @@
 /** The back office's pages. They hide what a role cannot use; the server decides what is allowed. */
 
 import type { JSX } from 'preact'
-import type { PageFeature } from '../../../protocol/http/page-answers.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
-import { isFeatureOn, serverFeatures } from '../base/features.ts'
+import { organisation } from '../base/organisation.ts'
 import type { Route, SaleSection } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { Loaded } from '../base/ui/load.tsx'
 import { useLive } from '../base/ui/use-live.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { DialogHost } from '../staff/dialog-host.tsx'
-import { PageHead, useIsOperator } from '../staff/parts.tsx'
+import { useIsOperator } from '../staff/parts.tsx'
 import { UpgradeNotice } from '../staff/upgrade-notice.tsx'
 import { ProblemsNotice, ProblemsPage } from './cards/problems.tsx'
 import { CardsOn } from './cards/state.ts'
@@ -73,22 +72,6 @@ const listTitles = (): Readonly<Record<string, string>> => ({
   invoice: t`Invoice`,
   payments: t`Payment problems`,
 })
-const featureOfPage: Readonly<Record<string, PageFeature>> = {
-  people: 'people',
-  staff: 'people',
-  consignors: 'invoices',
-  exports: 'invoices',
-  marketplace: 'customer_accounts',
-  evening: 'whole_gala',
-  giving: 'sale_day',
-  door: 'one_account',
-  print: 'invoices',
-  checkout: 'invoices',
-  invoices: 'invoices',
-  letters: 'invoices',
-  invoice: 'invoices',
-  settlement: 'invoices',
-}
 
 const pageName = (route: Route): string => ('section' in route && route.section) || route.page
 const menuName = (route: Route): string => (pageName(route) === 'person' ? 'people' : pageName(route))
@@ -96,12 +79,10 @@ const menuName = (route: Route): string => (pageName(route) === 'person' ? 'peop
 export function Office({ route }: { readonly route: Route }): JSX.Element {
   useTitle(listTitles()[menuName(route)] ?? t`Office`)
   const methods = useLive((http) => http.signInMethods())
-  const feature = featureOfPage[pageName(route)]
-  const isPageOff = feature !== undefined && !isFeatureOn(feature)
   const isOperator = useIsOperator()
 
-  // Forms choose their starting values by the features, so no page opens before those are known.
-  if (serverFeatures.value === undefined) return <Loaded from={methods}>{() => null}</Loaded>
+  // Forms choose their starting values by the organisation, so no page opens before that is known.
+  if (organisation.value === undefined) return <Loaded from={methods}>{() => null}</Loaded>
   return (
     <section class="page stack">
       {(route.page !== 'manage' || route.section === 'invoice') && <OfficeMenu current={menuName(route)} />}
@@ -111,16 +92,12 @@ export function Office({ route }: { readonly route: Route }): JSX.Element {
       <LimitsNotice />
       {isOperator && pageName(route) !== 'ready' && !methods.data?.replaced && <ReadinessNotice />}
       {methods.data?.upgradeWaits && <UpgradeNotice />}
-      {isFeatureOn('invoices') && pageName(route) !== 'payments' && <ProblemsNotice />}
+      {pageName(route) !== 'payments' && <ProblemsNotice />}
       <CardsOn.Provider value={methods.data?.cards === true && !('id' in route && isPractice(route.id))}>
-        {isPageOff ? (
-          <PageHead title={listTitles()[pageName(route)] ?? ''} />
-        ) : (
-          <DialogHost>
-            <UnsentNotice />
-            <Page route={route} />
-          </DialogHost>
-        )}
+        <DialogHost>
+          <UnsentNotice />
+          <Page route={route} />
+        </DialogHost>
       </CardsOn.Provider>
     </section>
   )

@@ -4,11 +4,10 @@ import type { JSX } from 'preact'
 import type { OrderCounts } from '../../../protocol/office/after-sale.ts'
 import type { OrderWait } from '../../../protocol/office/order-marks.ts'
 import { t } from '../base/text.ts'
-import { useApp } from '../base/ui/app-context.ts'
 import { Loaded } from '../base/ui/load.tsx'
 import { useLive } from '../base/ui/use-live.ts'
 import type { OrdersQuery } from '../orders/order-list.tsx'
-import { PageHead, useIsOperator } from '../staff/parts.tsx'
+import { PageHead } from '../staff/parts.tsx'
 import { BuyerGroup, groupByBuyer } from './orders/buyer-group.tsx'
 import { OrderTable, waitNames } from './orders/order-table.tsx'
 import { useOrderPages } from './orders/use-order-pages.ts'
@@ -43,12 +42,8 @@ export function OrdersPage(): JSX.Element {
   )
 }
 
-/** An older server has no counts, and shows sellers their orders only if they name themselves. */
 function TabbedOrders({ counts }: { readonly counts: OrderCounts | undefined }): JSX.Element {
-  const { identity } = useApp()
-  const own = !useIsOperator() && counts === undefined && identity && { seller: identity.id }
-  const query: OrdersQuery = { view: 'office', ...own }
-
+  const query: OrdersQuery = { view: 'office' }
   const tab = useSignal<Tab>('waiting')
   const shownWaits = waits.filter((wait) => [wait, 'waiting'].includes(tab.value) && counts?.[wait] !== 0)
 

@@ -3,7 +3,6 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { HouseSettings } from '../../../protocol/http/http-answers.ts'
 import type { ContactField } from '../../../protocol/office/organisation.ts'
-import { isFeatureOn } from '../base/features.ts'
 import { isCharity } from '../base/organisation.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
@@ -80,17 +79,15 @@ function SettingsForm({
     <Form submit={t`Save`} onSubmit={save} isLong>
       <SiteFields site={site} />
       <LookFields site={site} />
-      {isFeatureOn('timed_sales') && (
-        <TextField
-          label={t`Public contact details`}
-          name="publicContact"
-          value={publicContact}
-          rows={3}
-          maxLength={500}
-          hint={t`Everybody sees these at the foot of each page. Give each detail its own line.`}
-          optional
-        />
-      )}
+      <TextField
+        label={t`Public contact details`}
+        name="publicContact"
+        value={publicContact}
+        rows={3}
+        maxLength={500}
+        hint={t`Everybody sees these at the foot of each page. Give each detail its own line.`}
+        optional
+      />
       <div class="field-pair">
         <TextField label={t`Address on invoices`} name="address" value={address} rows={4} />
         <TextField

@@ -127,17 +127,11 @@ export const spanish: Readonly<Record<string, string>> = {
   'With 0, all lots close together.': 'Con 0, todos los lotes cierran a la vez.',
   'You have changes that are not saved. Discard them?': 'Tienes cambios sin guardar. ¿Descartarlos?',
   'Finish the upgrade': 'Terminar la actualización',
-  'Drafts, editing and private fields are still off.':
-    'Los borradores, la edición y los campos privados siguen desactivados.',
-  'Contact details, staff invitations and e-mail are still off.':
-    'Los datos de contacto, las invitaciones al personal y el correo siguen desactivados.',
   'Switch the new features on': 'Activar las funciones nuevas',
   'Switch on': 'Activar',
   'Switch the new features on? After this, you cannot go back to the previous version of Martillo.':
     '¿Activar las funciones nuevas? Después no se podrá volver a la versión anterior de Martillo.',
   'The new features are on.': 'Las funciones nuevas están activadas.',
-  'Until the upgrade is finished, a new sale is public immediately and cannot be edited. You choose the times when you add its lots.':
-    'Hasta que termine la actualización, un remate nuevo es público de inmediato y no se puede editar. Los horarios se eligen al añadir sus lotes.',
   'This lot has bids. You can correct its text and pictures, and lower its reserve.':
     'Este lote tiene pujas. Puedes corregir su texto y sus fotos, y bajar su reserva.',
   'Separated by commas. Buyers find the lot by them, in searches and through their interests.':

@@ -4,8 +4,6 @@ export const spanish: Readonly<Record<string, string>> = {
   Consignors: 'Consignantes',
   Invoices: 'Facturas',
   'This sale': 'Este remate',
-  'Checkout, invoices and settlement are still off.':
-    'La caja, las facturas y la liquidación siguen desactivadas.',
   'This buyer has bids on lots that are still open. Later wins go on a further invoice.':
     'Este comprador tiene pujas en lotes que siguen abiertos. Lo que gane después irá en otra factura.',
   'Hand over the lots anyway?': '¿Entregar los lotes de todos modos?',

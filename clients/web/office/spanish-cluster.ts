@@ -4,8 +4,6 @@ import { spanishProblems } from '../../../protocol/operating/member-problems-spa
 export const spanish: Readonly<Record<string, string>> = {
   Cluster: 'Clúster',
   'This view is not current.': 'Esta vista no está al día.',
-  'This view appears once all state nodes are upgraded.':
-    'Esta vista aparecerá cuando todos los nodos de estado estén actualizados.',
   Machines: 'Máquinas',
   Machine: 'Máquina',
   Release: 'Versión',

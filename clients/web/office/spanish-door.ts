@@ -37,9 +37,6 @@ export const spanish: Readonly<Record<string, string>> = {
   '{0} shares paddle {1} with {2}. Change it to {3} for all of them? For separate paddles, unlink them first.':
     '{0} comparte la paleta {1} con {2}. ¿Cambiarla a {3} para todos? Para darles paletas distintas, desvincúlalos primero.',
   'Change the shared number': 'Cambiar el número compartido',
-  'The address is changed, but somebody has signed in as {0} with {1}. If that was the wrong person, sign them out and check their bids.':
-    'Se ha cambiado la dirección, pero alguien ha entrado como {0} con {1}. Si era otra persona, cierra su sesión y revisa sus pujas.',
-  'Sign out all their devices': 'Cerrar todas sus sesiones',
   'Approve this paddle': 'Aprobar esta paleta',
   'If you have corrected their number, they scan this code and press “Sign in by text”.':
     'Si has corregido su teléfono, puede escanear este código y pulsar «Iniciar sesión por SMS».',

@@ -46,8 +46,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Picture {0} was left out: {1}': 'Se omitió la foto {0}: {1}',
   'Choose those pictures again to add them.': 'Elige esas fotos de nuevo para añadirlas.',
   'Lot {0} was left out: {1}': 'Se omitió el lote {0}: {1}',
-  'Lots cannot be edited until the operator finishes the upgrade.':
-    'Los lotes no se pueden editar hasta que el operador termine la actualización.',
   'Lots that are not in this file, and stay as they are: {0}.':
     'Lotes que no están en este archivo y quedan como están: {0}.',
   'Lots that cannot change, and stay as they are: {0}.':
@@ -77,8 +75,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Preview of a lot': 'Vista previa de un lote',
   'Previous lot': 'Lote anterior',
   private: 'privado',
-  'Private columns are left out until the operator finishes the upgrade.':
-    'Las columnas privadas se omiten hasta que el operador termine la actualización.',
   'Reason for the correction': 'Motivo de la corrección',
   'Remove the file': 'Quitar el archivo',
   'Remove the pictures': 'Quitar las fotos',

@@ -11,8 +11,6 @@ export const spanish: Readonly<Record<string, string>> = {
     'Si no tiene su teléfono, un operador puede darle acceso en otro, o el personal de mesa puede pujar por él. Ambas cosas se hacen en la página del invitado.',
   'These are jumps above that amount and above ten times the opening bid. To allow one, set a limit on that guest’s page.':
     'Son los saltos que superan ese importe y diez veces la puja inicial. Para permitir uno, fija un límite en la página de ese invitado.',
-  'This list is available once the upgrade is finished.':
-    'Esta lista estará disponible cuando termine la actualización.',
   'Take payment': 'Cobrar',
   'Open the bill': 'Abrir la cuenta',
   'Change the check-in': 'Cambiar la llegada',

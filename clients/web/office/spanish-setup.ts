@@ -130,8 +130,6 @@ export const spanish: Readonly<Record<string, string>> = {
     'La hora de la subasta difiere {0} segundos del reloj del servidor, así que los lotes pueden cerrarse a deshora.',
   'If auction time is ten minutes or more behind, correcting it moves timed lots whose close has passed to a later day.':
     'Si la hora de la subasta va diez minutos o más atrasada, al corregirla pasan a otro día los lotes cuya hora de cierre ya ha pasado.',
-  'Pause any sale whose close has passed, or its lots may sell while bidders are away.':
-    'Pausa los remates cuya hora de cierre ya ha pasado, o sus lotes pueden venderse sin los postores.',
   'Correct the server’s clock, then run: martillo house shift-clock --to now':
     'Corrige el reloj del servidor y ejecuta: martillo house shift-clock --to now',
   'Auction time differs from this device by {0} seconds. Check both clocks.':

@@ -1,7 +1,5 @@
 /** Spanish texts of the organisation's look and of the guided first run. */
 export const spanish: Readonly<Record<string, string>> = {
-  'Silent and live sales, donations and your own logo are still off.':
-    'Los remates silenciosos y en vivo, las donaciones y tu logotipo siguen desactivados.',
   'Bidders see it on every page and in every e-mail.':
     'Los postores lo ven en todas las páginas y en todos los correos.',
   Logo: 'Logotipo',

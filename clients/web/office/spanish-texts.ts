@@ -102,6 +102,4 @@ export const spanish: Readonly<Record<string, string>> = {
   'Texts go to': 'Los SMS van al',
   'No mobile number in the countries that you text': 'Sin móvil de los países a los que envías SMS',
   'The latest text did not arrive': 'El último SMS no ha llegado',
-  'The number is changed. If a stranger may have signed in as {0} with {1}, sign them out and check their bids.':
-    'El número ha cambiado. Si otra persona ha podido entrar como {0} con el {1}, cierra sus sesiones y revisa sus pujas.',
 }

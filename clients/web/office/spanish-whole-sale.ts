@@ -25,8 +25,6 @@ export const spanish: Readonly<Record<string, string>> = {
     'Un lote que iba a cerrar más tarde conserva esa hora.',
   'A lot stays closed if it is paid for, was bought outright, is sealed or Dutch, or would put its leader over their limit.':
     'Un lote sigue cerrado si está pagado, se compró directamente, es a sobre cerrado u holandés, o si quien va ganando superaría su límite.',
-  'Switch the new features on first, under “Finish the upgrade”.':
-    'Primero termina la actualización: activa las funciones nuevas.',
   'Call off this sale': 'Cancelar este remate',
   'Call this sale off? Lots to withdraw: {0}. Their bids will no longer count, and you can only reopen them one by one.':
     '¿Cancelar este remate? Lotes por retirar: {0}. Sus pujas dejarán de contar y solo podrás reabrirlos uno por uno.',

@@ -4,7 +4,6 @@ import type { JSX } from 'preact'
 import { invoiceTextLengthMax } from '../../../protocol/office/billing/invoice-terms.ts'
 import type { LotHold } from '../../../protocol/office/order-marks.ts'
 import { callRoute } from '../../core/api/call.ts'
-import { isFeatureOn } from '../base/features.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Dialog } from '../base/ui/dialog.tsx'
@@ -34,7 +33,7 @@ export function HoldButton({
 }: HoldButtonProps): JSX.Element | null {
   const { http } = useApp()
   const isOpen = useSignal(false)
-  if (!isFeatureOn('held_lots') || hold === 'lost') return null
+  if (hold === 'lost') return null
 
   const renderDialog = (close: () => void): JSX.Element => (
     <HoldDialog purchaseId={purchaseId} onDone={onDone} onClose={close} />

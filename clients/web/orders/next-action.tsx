@@ -55,9 +55,8 @@ export function explainWait(order: SaleOrderBody, withDestination = true): strin
     .join(' · ')
 }
 
-/** An older server sends no `allowed`, and shows an order only to staff who may do everything. */
 export const isAllowed = ({ allowed }: SaleOrderBody, action: OrderAction): boolean =>
-  allowed?.includes(action) ?? true
+  allowed?.includes(action) === true
 
 /** The mark that the reader can make now. Only the order's first payment and its refund are marked, and other money goes on the invoice. */
 export function findOpenMark(order: SaleOrderBody): AwaitedMark | undefined {

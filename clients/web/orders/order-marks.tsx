@@ -5,7 +5,6 @@ import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
 import { type PaymentMethod, paymentMethods } from '../../../protocol/office/billing/invoice-terms.ts'
 import { type AwaitedMark, hasEvent } from '../../../protocol/office/order-marks.ts'
 import { markOrder } from '../../core/billing/orders.ts'
-import { isFeatureOn } from '../base/features.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
@@ -29,10 +28,7 @@ export interface OrderActionProps {
 }
 
 export const maySendAgain = (order: SaleOrderBody): boolean =>
-  isFeatureOn('lasting_holds') &&
-  order.purchaseId !== undefined &&
-  order.sentAgainAs === undefined &&
-  !hasEvent(order, 'SaleUndone')
+  order.purchaseId !== undefined && order.sentAgainAs === undefined && !hasEvent(order, 'SaleUndone')
 
 function SendAgainButton({ order, onDone }: OrderActionProps): JSX.Element {
   const app = useApp()

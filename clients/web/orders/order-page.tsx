@@ -8,7 +8,6 @@ import { findAuction } from '../base/auction-lookup.ts'
 import { ifMissing } from '../base/buyer-panels.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
-import { useApp } from '../base/ui/app-context.ts'
 import { Icon } from '../base/ui/icon.tsx'
 import { Picture } from '../base/ui/picture.tsx'
 import { useLive } from '../base/ui/use-live.ts'
@@ -51,13 +50,8 @@ export function OrderPage({ id }: { readonly id: string }): JSX.Element {
 }
 
 function Order({ order }: { readonly order: SaleOrderBody }): JSX.Element {
-  const { auctionId, invoiceId, item, sellerId, title = item } = order
-  const { id: readerId, roles = [] } = useApp().identity ?? {}
-  // An older server sends no `allowed`.
-  const isStaff =
-    order.allowed !== undefined ||
-    roles.includes('operator') ||
-    (roles.includes('seller') && readerId === sellerId)
+  const { auctionId, invoiceId, item, title = item } = order
+  const isStaff = order.allowed !== undefined
   const mayUndoSimulation =
     isStaff &&
     isAllowed(order, 'paid') &&

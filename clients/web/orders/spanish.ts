@@ -77,13 +77,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'The shipping is not paid. Collect it, or release the lot.':
     'El envío no está pagado. Cóbralo o autoriza la salida.',
   'Release anyway': 'Autorizar la salida de todos modos',
-  'The lot will be sent although the bank may take its payment back.':
-    'El lote se enviará aunque el banco pueda retirar su pago.',
-  'The lot will be sent although its shipping is not paid.':
-    'El lote se enviará aunque su envío no está pagado.',
   'Release unpaid': 'Autorizar la salida sin pago',
-  'The lot will be sent although it is not paid. Any debt stays on the invoice.':
-    'El lote se enviará aunque no está pagado. Lo que se deba seguirá en la factura.',
   'Settled on the invoice': 'Liquidado en la factura',
   'The invoice shows any payment and refund.': 'La factura muestra los pagos y reembolsos, si los hay.',
   'View invoice': 'Ver la factura',

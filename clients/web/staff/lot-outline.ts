@@ -1,11 +1,9 @@
 /** Loads a sale with what a form must know about its other lots, which is far less than the catalogue. */
 import type { SaleId } from '../../../protocol/ids.ts'
 import type { CatalogueBody, CatalogueOutline } from '../../../protocol/sales/catalogue-answers.ts'
-import { outlineLots } from '../../../protocol/sales/catalogue-outline.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../core/api/index.ts'
 import type { HouseHttp } from '../../core/index.ts'
-import { loadTerms } from './catalogue.ts'
 
 export interface SaleOutline extends CatalogueOutline, Pick<CatalogueBody, 'showsReserves'> {
   readonly sale: SaleBody
@@ -16,10 +14,5 @@ export async function loadOutline(http: HouseHttp, id: SaleId): Promise<SaleOutl
     http.sale(id),
     apiOf(http).listCatalogue({ id, query: { outline: 'true', limit: 1 } }),
   ])
-  // A server of release 0.10.0 ignores the query.
-  return {
-    ...(outline ?? outlineLots((await loadTerms(http, id)).flatMap(({ lots }) => lots))),
-    sale,
-    showsReserves,
-  }
+  return { ...(outline as CatalogueOutline), sale, showsReserves }
 }

@@ -14,19 +14,6 @@ import { useLive } from '../base/ui/use-live.ts'
 /** `undefined` outside a sale, and for operators. The role and the seller's own standing then decide. */
 export const SalePermissions = createContext<readonly string[] | undefined>(undefined)
 
-/** Fallback for release 0.11.0, whose servers list only the permission from which each of these was split. */
-const splitFrom: Readonly<Partial<Record<Permission, Permission>>> = {
-  'bids.enter': 'lots.call',
-  'cards.charge': 'payments.record',
-  'paddles.approve': 'paddles.admit',
-  'purchases.assign': 'purchases.correct',
-}
-
-export function holds(held: readonly string[], permission: Permission): boolean {
-  const isOlderList = held.includes('paddles.admit') && !held.includes('paddles.approve')
-  return held.includes((isOlderList && splitFrom[permission]) || permission)
-}
-
 export function useMay(): (permission: Permission) => boolean {
   const { identity } = useApp()
   const held = useContext(SalePermissions)
@@ -38,7 +25,7 @@ export function useMay(): (permission: Permission) => boolean {
 
   return (permission) => {
     if (permission === 'sales.create') return mayCreateSales(identity)
-    if (held !== undefined) return holds(held, permission)
+    if (held !== undefined) return held.includes(permission)
     if (isIndependent) return independentPermissions.includes(permission)
     return maySell(identity) || bookkeeperPermissions.includes(permission)
   }

@@ -11,7 +11,7 @@ import { t } from '../base/text.ts'
 
 export type Purchase = PurchaseBody & { readonly invoice?: InvoiceBody | undefined }
 
-/** A purchase that can be changed. Until the feature `invoices` is on, purchases have no id. */
+/** A purchase that can be changed. */
 export type RecordedPurchase = Purchase & { readonly id: string; readonly auctionId: string }
 
 export const isRecorded = (purchase: Purchase): purchase is RecordedPurchase => purchase.id !== undefined
@@ -27,32 +27,16 @@ export const viaWords: Readonly<Record<string, string>> = {
   paper: t`From paper`,
 }
 
-export async function listPurchases(
-  http: HouseHttp,
-  id: SaleId,
-  includesVoid: boolean,
-): Promise<readonly PurchaseBody[]> {
+/** Includes the void purchases. */
+export async function listPurchases(http: HouseHttp, id: SaleId): Promise<readonly PurchaseBody[]> {
   const pages = await allPages<string, PurchasesBody>((query) =>
-    apiOf(http).listPurchases({
-      id,
-      query: {
-        ...query,
-        ...(includesVoid && { include: 'void' }),
-      },
-    }),
+    apiOf(http).listPurchases({ id, query: { ...query, include: 'void' } }),
   )
   return pages.flatMap((page) => page.purchases)
 }
 
-export async function loadPurchases(
-  http: HouseHttp,
-  id: SaleId,
-  hasInvoices: boolean,
-): Promise<readonly Purchase[]> {
-  const [purchases, invoices] = await Promise.all([
-    listPurchases(http, id, hasInvoices),
-    hasInvoices ? listAllInvoices(http, id) : [],
-  ])
+export async function loadPurchases(http: HouseHttp, id: SaleId): Promise<readonly Purchase[]> {
+  const [purchases, invoices] = await Promise.all([listPurchases(http, id), listAllInvoices(http, id)])
   const byId = new Map(invoices.map((invoice) => [invoice.id, invoice]))
   return purchases.map((one) => ({ ...one, invoice: byId.get(one.invoiceId ?? '') }))
 }

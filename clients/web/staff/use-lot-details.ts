@@ -68,7 +68,7 @@ const findWindowStart = ({ seq }: AuctionView): number => Math.max(0, seq - (seq
 async function readDetails(http: App['http'], saleId: SaleId, lot: AuctionView): Promise<LotDetails> {
   const hasBids = lot.price !== null
   const [desk, page, found] = await Promise.all([
-    // A deployment that is still being upgraded has no such read, and the desk works without it.
+    // The desk also works for staff who may not read these details.
     readDesk(http, lot.id).catch((error: unknown) => {
       if (error instanceof ProblemError && error.problem.status < 500) return undefined
       throw error

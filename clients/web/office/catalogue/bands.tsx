@@ -2,7 +2,6 @@
 import type { JSX } from 'preact'
 import { type PremiumBand, premiumBandsMax } from '../../../../protocol/sales/charges.ts'
 import { t } from '../../base/text.ts'
-import type { WhyDisabled } from '../../base/ui/button.tsx'
 import { type Bound, FieldError } from '../../base/ui/form.tsx'
 import { formatAmountField, readAmountField, readPercent } from '../../staff/typed-values.ts'
 import type { Pair } from './lot-values.ts'
@@ -51,10 +50,9 @@ interface TierListProps {
   readonly name: string
   readonly tiers: Bound<readonly Pair[]>
   readonly add: string
-  readonly whyDisabled?: WhyDisabled
 }
 
-export function TierList({ name, tiers, add, whyDisabled }: TierListProps): JSX.Element {
+export function TierList({ name, tiers, add }: TierListProps): JSX.Element {
   return (
     <>
       {tiers.value.length > 0 && (
@@ -66,7 +64,7 @@ export function TierList({ name, tiers, add, whyDisabled }: TierListProps): JSX.
         add={add}
         label={(number) => t`Tier ${number + 1}`}
         sides={(tier) => [t`${tier}: above`, t`${tier}: rate (%)`]}
-        options={{ inputMode: 'decimal', whyDisabled }}
+        options={{ inputMode: 'decimal' }}
       />
     </>
   )

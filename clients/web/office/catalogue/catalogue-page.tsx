@@ -4,7 +4,6 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { findTraits } from '../../../../protocol/sales/sale-kinds.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
@@ -76,7 +75,6 @@ function Lots({ show, ...props }: CatalogueStartProps & Pick<CataloguePageProps,
   const { catalogue, zone } = props
   const { firstLots, sale } = catalogue
   const hasLots = firstLots.length > 0
-  const hasSections = isFeatureOn('whole_gala')
   const isGrid = useSignal(false)
   const edited = useSignal<Lot | undefined>(undefined)
   const lot = edited.value
@@ -102,7 +100,7 @@ function Lots({ show, ...props }: CatalogueStartProps & Pick<CataloguePageProps,
       {hasLots && !isGrid.value && <ActionButton label={t`Edit in a table`} onPress={showGrid} />}
       <PanelButton title={t`Import a catalogue`} />
       {hasLots && <PanelButton title={t`Import a catalogue`} label={t`Add many pictures`} />}
-      {hasSections && <PanelButton title={t`Sections`} />}
+      <PanelButton title={t`Sections`} />
       <DetailsButton {...props} />
       {hasLots && <Downloads sale={sale} />}
     </>

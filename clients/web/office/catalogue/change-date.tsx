@@ -7,7 +7,6 @@ import { hasAuctioneer } from '../../../../protocol/sales/sale-kinds.ts'
 import { parseLocalTime, shiftLocalTime } from '../../../../protocol/values/local-time.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { isEnded } from '../../../core/index.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { promiseMail } from '../../base/mail-promise.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -74,7 +73,7 @@ export function ChangeDateButton(props: CatalogueProps): JSX.Element | null {
   const may = useMay()
   const open = useCatalogueDialog(props)
   const times = listTimes(props.catalogue, session.serverNowMs())
-  if (!isFeatureOn('moved_dates') || !may('sale.edit') || times.length === 0) return null
+  if (!may('sale.edit') || times.length === 0) return null
   return <ActionButton label={t`Change the date`} onPress={() => open((seen) => <DateDialog {...seen} />)} />
 }
 

@@ -2,7 +2,6 @@
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { type Charges, chargeClassesMax, classNameLengthMax } from '../../../../protocol/sales/charges.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import { Button } from '../../base/ui/button.tsx'
 import { type Bound, Checkbox, TextField } from '../../base/ui/form.tsx'
@@ -16,9 +15,8 @@ import { type SaleValues, saleLabels } from './sale-values.ts'
 import './class-fields.css'
 import { useLive } from '../../base/ui/use-live.ts'
 
-export function TaxFields({ edits }: { readonly edits: Edits<SaleValues> }): JSX.Element | null {
+export function TaxFields({ edits }: { readonly edits: Edits<SaleValues> }): JSX.Element {
   const classes = edits.bind('classes')
-  if (!isFeatureOn('customer_accounts')) return null
   return (
     <Section
       title={saleLabels.classes}

@@ -3,7 +3,6 @@ import type { JSX } from 'preact'
 import type { AuctionView } from '../../../../protocol/auctions/auction-view.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { InputError } from '../../base/errors.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
@@ -26,9 +25,7 @@ export function CloseLotsButton({
   section,
 }: CloseLotsProps): JSX.Element {
   const app = useApp()
-  const isOn = isFeatureOn('corrections')
   async function closeAll(): Promise<void> {
-    if (!isOn) throw new InputError(t`Switch the new features on first, under “Finish the upgrade”.`)
     const { lots: all, sale } = narrowCatalogue(await loadCatalogue(app.http, saleId), section)
     const lots = all.filter(({ terms }) => !hasEnded(terms))
     if (lots.length === 0) return
@@ -63,7 +60,7 @@ export function CallOffButton({
 }): JSX.Element | null {
   const app = useApp()
   const running = lots.filter(({ terms }) => !hasEnded(terms))
-  if (!isFeatureOn('one_position') || sale.draft || running.length === 0) return null
+  if (sale.draft || running.length === 0) return null
 
   async function callOff(): Promise<void> {
     const sentences = [

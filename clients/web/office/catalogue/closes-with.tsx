@@ -5,7 +5,6 @@ import { closingGroupLotsMax } from '../../../../protocol/limits.ts'
 import { lotIdOf } from '../../../../protocol/sales/lots.ts'
 import type { HouseHttp } from '../../../core/index.ts'
 import { readSaleLots } from '../../../spreadsheets/catalogue/sale-lots.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import { type Bound, FieldError, TextField } from '../../base/ui/form.tsx'
 import { lotLabels } from './lot-values.ts'
@@ -16,8 +15,7 @@ export const groupFaultWords = {
   group_too_large: (): string => t`At most ${closingGroupLotsMax} lots can close together.`,
 }
 
-export function ClosesWithField({ value }: { readonly value: Bound<string> }): JSX.Element | null {
-  if (!isFeatureOn('timed_sales')) return null
+export function ClosesWithField({ value }: { readonly value: Bound<string> }): JSX.Element {
   return (
     <TextField
       label={lotLabels.closingGroup}

@@ -1,7 +1,6 @@
 /** Asks where buyers collect their lots, always together with who may read that. */
 import type { JSX } from 'preact'
 import { collectionLengthMax } from '../../../../protocol/sales/guest-terms.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import { type Bound, Checkbox, TextField } from '../../base/ui/form.tsx'
 import { saleLabels } from './sale-values.ts'
@@ -13,8 +12,7 @@ interface CollectionFieldsProps {
   readonly previous?: string | undefined
 }
 
-export function CollectionFields({ text, isPublic, previous }: CollectionFieldsProps): JSX.Element | null {
-  if (!isFeatureOn('whole_gala')) return null
+export function CollectionFields({ text, isPublic, previous }: CollectionFieldsProps): JSX.Element {
   return (
     <>
       <TextField
@@ -30,9 +28,7 @@ export function CollectionFields({ text, isPublic, previous }: CollectionFieldsP
             : t`Not copied: ${previous}`
         }
       />
-      {isFeatureOn('public_pickup') && text.value.trim() !== '' && (
-        <Checkbox label={saleLabels.showsCollection} checked={isPublic} />
-      )}
+      {text.value.trim() !== '' && <Checkbox label={saleLabels.showsCollection} checked={isPublic} />}
     </>
   )
 }

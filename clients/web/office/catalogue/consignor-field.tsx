@@ -4,7 +4,6 @@ import type { JSX } from 'preact'
 import type { ConsignorBody } from '../../../../protocol/office/billing/consignors.ts'
 import { nameKey } from '../../../../protocol/office/same-guest.ts'
 import { apiOf } from '../../../core/api/index.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import type { Bound } from '../../base/ui/form.tsx'
 import { SelectField } from '../../base/ui/select-field.tsx'
@@ -31,11 +30,7 @@ function indexConsignors(consignors: readonly ConsignorBody[]): Register {
 
 /** Returns `fallback` until the server has responded. */
 export function useRegister(fallback = indexConsignors([])): Register {
-  const hasRegister = isFeatureOn('invoices')
-  const { data } = useLive(
-    async (http) => indexConsignors(hasRegister ? (await apiOf(http).listConsignors()).consignors : []),
-    [hasRegister],
-  )
+  const { data } = useLive(async (http) => indexConsignors((await apiOf(http).listConsignors()).consignors))
   return data ?? fallback
 }
 

@@ -6,7 +6,6 @@ import { titleLengthMax } from '../../../../protocol/limits.ts'
 import type { StaffTermsBody } from '../../../../protocol/sales/catalogue-answers.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { type StoredField, storedFields } from '../../../spreadsheets/catalogue/fields.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { isCharity, isSaleroom } from '../../base/organisation.ts'
 import { t, translated } from '../../base/text.ts'
 import { type Bound, TextField } from '../../base/ui/form.tsx'
@@ -79,9 +78,7 @@ function GroupFields({
   ...lot
 }: EditedLot & Pick<NonNullable<StoredField['editor']>, 'group'>): JSX.Element {
   const text = bindText(lot.edits)
-  const offered = storedFields.filter(
-    ({ feature }) => feature === undefined || (lot.terms.lot !== undefined && isFeatureOn(feature)),
-  )
+  const offered = storedFields.filter(({ needsSale }) => !needsSale || lot.terms.lot !== undefined)
 
   return (
     <>

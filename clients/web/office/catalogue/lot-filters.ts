@@ -4,7 +4,6 @@ import { detailsOf } from '../../../../protocol/auctions/lot-details.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { statusInWords } from '../../auction/auction-card.ts'
 import { findSection } from '../../auction/sale-words.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import type { Lot } from '../../staff/catalogue.ts'
 
@@ -33,13 +32,14 @@ export function listLotFilters(sale: SaleBody, belowReserve: ReadonlySet<string>
       matches: ({ view }) => view.status === status,
     }),
   )
-  const byBids: LotFilter[] = [{ name: 'unbid', label: t`Without a bid`, matches: awaitsFirstBid }]
-  if (isFeatureOn('invoices'))
-    byBids.push({
+  const byBids: LotFilter[] = [
+    { name: 'unbid', label: t`Without a bid`, matches: awaitsFirstBid },
+    {
       name: belowReserveFilter,
       label: t`Below reserve`,
       matches: ({ terms }) => belowReserve.has(terms.lot),
-    })
+    },
+  ]
   const bySection = (sale.sections ?? []).map(
     ({ id, title }): LotFilter => ({
       name: `section-${id}`,

@@ -4,7 +4,6 @@ import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { isLotNumber, nextLotNumber } from '../../../../protocol/sales/lots.ts'
 import { findTraits } from '../../../../protocol/sales/sale-kinds.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { isCharity } from '../../base/organisation.ts'
 import { sessionStore } from '../../base/storage.ts'
 import { t } from '../../base/text.ts'
@@ -199,12 +198,11 @@ function Fields({ edits, onPicture, outline, preparing, register, unsent, zone }
   const { consignors, sale, showsReserves } = outline
   const terms = createBlank(sale)
   const pictures = usePictures({ images: edits.bind('images'), uploads: preparing, keep: keepPicture })
-  const hasPrivate = isFeatureOn('catalogue')
 
   const used = [...consignors, ...unsent.map(({ values }) => values.consignor)]
   const foldsConsignor =
     isCharity() && !used.some(Boolean) && ('consignor' in edits.changes || edits.values.consignor === '')
-  const consignor = hasPrivate && (
+  const consignor = (
     <ConsignorField
       value={edits.bind('consignor')}
       register={register}
@@ -229,7 +227,7 @@ function Fields({ edits, onPicture, outline, preparing, register, unsent, zone }
         <FurtherFields terms={terms} edits={edits} showsReserve={showsReserves} />
         {findTraits(sale).closing === 'in_turn' && <ClosesWithField value={edits.bind('closingGroup')} />}
         <ClassChoice charges={sale.charges} value={edits.bind('chargeClass')} />
-        {hasPrivate && <PrivateFields edits={edits} consignor={foldsConsignor && consignor} />}
+        <PrivateFields edits={edits} consignor={foldsConsignor && consignor} />
       </More>
     </>
   )

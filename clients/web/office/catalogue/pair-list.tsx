@@ -26,7 +26,7 @@ interface PairListProps {
   readonly label: (number: number) => string
   /** Labels the two fields of a row. Default: name and value. */
   readonly sides?: (row: string) => Pair
-  readonly options?: { readonly inputMode: 'decimal'; readonly whyDisabled: WhyDisabled }
+  readonly options?: { readonly inputMode: 'decimal'; readonly whyDisabled?: WhyDisabled }
 }
 
 export function PairList({ name, pairs, add, label, sides, options }: PairListProps): JSX.Element {

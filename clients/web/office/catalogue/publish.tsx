@@ -8,7 +8,6 @@ import { getGiving } from '../../../core/billing/giving.ts'
 import { type HouseHttp, isEnded } from '../../../core/index.ts'
 import { chargesInWords } from '../../auction/bill-words.ts'
 import { InputError } from '../../base/errors.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
@@ -101,7 +100,6 @@ function SaleTexts({ sale }: Pick<Catalogue, 'sale'>): JSX.Element | null {
 /** Without mail and push, a subscriber sees matches only on their own page. */
 async function sendsMatchNotices(http: HouseHttp): Promise<boolean> {
   const methods = await http.signInMethods()
-  if (!isFeatureOn('interest_notices', methods)) return false
   return methods.email || (await http.pushKey()).publicKey !== undefined
 }
 

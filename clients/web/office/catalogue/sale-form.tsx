@@ -7,7 +7,6 @@ import { noCharges } from '../../../../protocol/sales/charges.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { findSaleDefaults, findTraits, type SaleKind } from '../../../../protocol/sales/sale-kinds.ts'
 import { InputError } from '../../base/errors.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { isCharity, isSaleroom, organisation } from '../../base/organisation.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
@@ -47,10 +46,7 @@ const describeNewSale = (kind: SaleKind): SaleTerms => ({
   currency: 'USD',
   charges: { ...noCharges, premium: [] },
   needsApproval: false,
-  ...(findSaleDefaults(kind, {
-    isAuctionHouse: isSaleroom(),
-    hasFeature: isFeatureOn,
-  }) as Partial<SaleTerms>),
+  ...(findSaleDefaults(kind, { isAuctionHouse: isSaleroom() }) as Partial<SaleTerms>),
 })
 
 /** Choosing another kind also changes the terms in which the defaults of the two kinds differ. */
@@ -67,9 +63,6 @@ function bindKind(edits: Edits<SaleValues>, zone: string): Bound<SaleKind> {
   }
 }
 
-/** A sale has these only with the feature `catalogue`. */
-const catalogueFields = ['kind', 'description', 'conditions', 'opensAt', 'closesAt', 'timeZone', 'softClose']
-
 /** Bidders are told why a sale changed, unless only these fields did. */
 const fieldsWithoutReason = ['coverPicture', 'videoUrl', 'collection', 'showsCollection']
 
@@ -78,11 +71,8 @@ const rateFields = ['premium', 'tiers', 'fee', 'tax', 'taxOn', 'classes', 'commi
 export function NewSaleForm({ zone }: { readonly zone: string }): JSX.Element {
   const app = useApp()
   const createOnce = useCreateOnce()
-  const hasCatalogue = isFeatureOn('catalogue')
-  const hasKinds = isFeatureOn('sale_day')
   const chosenKind = useSignal<SaleKind>(isSaleroom() ? 'timed' : 'silent')
-  const kind = hasKinds ? chosenKind.value : 'timed'
-  const newSale = describeNewSale(kind)
+  const newSale = describeNewSale(chosenKind.value)
   const traits = findTraits(newSale)
   const upload: Upload = useSignal(undefined)
   const usual = useUsualRates(zone)
@@ -95,13 +85,10 @@ export function NewSaleForm({ zone }: { readonly zone: string }): JSX.Element {
   async function create(): Promise<void> {
     await upload.value
     const values = { ...edits.values, coverPicture: edits.bind('coverPicture').value }
-    const shown = Object.entries(values).filter(([name]) => hasCatalogue || !catalogueFields.includes(name))
-    const fields = Object.entries(
-      readSaleChanges(values, Object.fromEntries(shown), app.session.serverNowMs()),
-    )
+    const fields = Object.entries(readSaleChanges(values, values, app.session.serverNowMs()))
     const body = {
       ...Object.fromEntries(fields.filter(([, value]) => value !== null)),
-      ...(hasCatalogue && { draft: true }),
+      draft: true,
       selfPaddlesFrom: newSale.selfPaddlesFrom,
     } as HttpRequestOf<'createSale'>
     const { id } = await createOnce(body, (key) => app.http.createSale(body, key))
@@ -126,15 +113,11 @@ export function NewSaleForm({ zone }: { readonly zone: string }): JSX.Element {
   }
   return (
     <Form submit={t`Create sale`} onSubmit={create} isLong>
-      <p class="hint">
-        {hasCatalogue
-          ? t`A new sale is a draft. Only staff see it until you publish it.`
-          : t`Until the upgrade is finished, a new sale is public immediately and cannot be edited. You choose the times when you add its lots.`}
-      </p>
-      {hasKinds && <KindChoice kind={chosenKind} isLocked={false} />}
+      <p class="hint">{t`A new sale is a draft. Only staff see it until you publish it.`}</p>
+      <KindChoice kind={chosenKind} isLocked={false} />
       <div class="field-pair">
         <TitleField {...props} />
-        {hasCatalogue && <DateField {...props} />}
+        <DateField {...props} />
       </div>
       <AdvanceBidsField {...props} />
       {!foldsRates && usual.field}
@@ -168,14 +151,12 @@ export function EditSaleForm({ sale: first, zone, hasBids, unsaved, onSaved }: E
   const sale = stored.value
   const edits = useEdits(formatSale(sale, zone), unsaved)
   const upload: Upload = useSignal(undefined)
-  const hasKinds = isFeatureOn('sale_day')
-  const canCorrect = isFeatureOn('corrections')
   const movesAll = useSignal(true)
   const dateField = findTraits(sale).mainTime
   const days = [formatSale(sale, zone), edits.values].map((values) => values[dateField].slice(0, 10))
-  const isNewDay = isFeatureOn('moved_dates') && !days.includes('') && days[0] !== days[1]
+  const isNewDay = !days.includes('') && days[0] !== days[1]
   const needsReason = (changes: object): boolean =>
-    Object.keys(changes).some((name) => !hasKinds || !fieldsWithoutReason.includes(name))
+    Object.keys(changes).some((name) => !fieldsWithoutReason.includes(name))
   async function save(): Promise<void> {
     await upload.value
     const values = { ...edits.values, coverPicture: edits.bind('coverPicture').value }
@@ -203,12 +184,12 @@ export function EditSaleForm({ sale: first, zone, hasBids, unsaved, onSaved }: E
   }
   return (
     <Form submit={t`Save`} onSubmit={save}>
-      {hasKinds && <KindChoice kind={bindKind(edits, zone)} isLocked={sale.lots > 0} />}
+      <KindChoice kind={bindKind(edits, zone)} isLocked={sale.lots > 0} />
       <SaleFields sale={sale} upload={upload} edits={edits} hasBids={hasBids} />
       {isNewDay && (
         <Checkbox label={t`Move the opening, sections and lots with the new date`} checked={movesAll} />
       )}
-      {!sale.draft && canCorrect && rateFields.some((name) => name in edits.changes) && (
+      {!sale.draft && rateFields.some((name) => name in edits.changes) && (
         <p class="office-warning" role="status">
           {t`Lots already sold are recalculated, and their invoices are replaced and sent again. Payments carry over. A higher premium or fee applies only to new bids; the tax applies to all.`}{' '}
           {t`A buyer who accepts an open offer pays no more than it said. To charge the new rates, withdraw the offer and make it again.`}

@@ -8,7 +8,6 @@ import {
   titleLengthMax,
 } from '../../../../protocol/limits.ts'
 import { findKindTraits, hasAuctioneer, isCalledKind } from '../../../../protocol/sales/sale-kinds.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import type { WhyDisabled } from '../../base/ui/button.tsx'
 import { type Bound, Checkbox, TextField } from '../../base/ui/form.tsx'
@@ -46,11 +45,6 @@ const isLeft = ({ askedFirst = [] }: FieldProps, name: SaleText): boolean => !as
 
 const lockOnBids = ({ hasBids }: FieldProps): WhyDisabled => hasBids && t`Locked, because there are bids.`
 
-/** For the terms that the feature `corrections` lets staff change after a bid. */
-function useLock(props: FieldProps): WhyDisabled {
-  return !isFeatureOn('corrections') && lockOnBids(props)
-}
-
 export function TitleField(props: FieldProps): JSX.Element {
   return <TextField {...bindField(props, 'title')} maxLength={titleLengthMax} />
 }
@@ -67,12 +61,7 @@ export function CurrencyField(props: FieldProps): JSX.Element {
 
 export function PremiumField(props: FieldProps): JSX.Element {
   return (
-    <TextField
-      {...bindField(props, 'premium')}
-      inputMode="decimal"
-      whyDisabled={useLock(props)}
-      hint={t`Added to the winning bid.`}
-    />
+    <TextField {...bindField(props, 'premium')} inputMode="decimal" hint={t`Added to the winning bid.`} />
   )
 }
 
@@ -108,7 +97,7 @@ export function DateField(props: FieldProps): JSX.Element {
 /** Asks how the live lots of a sale, or of its sections, take bids until they are called. */
 export function AdvanceBidsField({ sale, edits }: FieldProps): JSX.Element | null {
   const hasLiveLots = isCalledKind(edits.values.kind) || sale.sections?.some(hasAuctioneer) === true
-  if (!hasLiveLots || !isFeatureOn('advance_bids')) return null
+  if (!hasLiveLots) return null
   return (
     <>
       <Checkbox
@@ -128,9 +117,6 @@ export function AdvanceBidsField({ sale, edits }: FieldProps): JSX.Element | nul
 export function SaleFields(props: FieldProps & { readonly upload: Upload }): JSX.Element {
   const { sale, edits, upload, hasBids } = props
   const field = (name: SaleText) => bindField(props, name)
-  const lock = useLock(props)
-  const hasCatalogue = isFeatureOn('catalogue')
-  const hasKinds = isFeatureOn('sale_day')
   const { kind, currency, videoUrl } = edits.values
   return (
     <>
@@ -138,22 +124,18 @@ export function SaleFields(props: FieldProps & { readonly upload: Upload }): JSX
         {isLeft(props, 'title') && <TitleField {...props} />}
         <TextField {...field('place')} maxLength={titleLengthMax} optional />
       </div>
-      {hasCatalogue && (
-        <>
-          <TextField {...field('description')} maxLength={saleDescriptionLengthMax} rows={2} optional />
-          <TextField
-            {...field('conditions')}
-            maxLength={conditionsLengthMax}
-            rows={4}
-            optional
-            hint={t`For example, when and how to pay.`}
-          />
-        </>
-      )}
+      <TextField {...field('description')} maxLength={saleDescriptionLengthMax} rows={2} optional />
+      <TextField
+        {...field('conditions')}
+        maxLength={conditionsLengthMax}
+        rows={4}
+        optional
+        hint={t`For example, when and how to pay.`}
+      />
       {isLeft(props, 'collection') && (
         <CollectionFields text={edits.bind('collection')} isPublic={edits.bind('showsCollection')} />
       )}
-      {hasKinds && <CoverField cover={edits.bind('coverPicture')} upload={upload} />}
+      <CoverField cover={edits.bind('coverPicture')} upload={upload} />
       {(isCalledKind(kind) || videoUrl !== '' || sale.videoUrl !== undefined) && (
         <TextField
           {...field('videoUrl')}
@@ -177,7 +159,7 @@ export function SaleFields(props: FieldProps & { readonly upload: Upload }): JSX
       <Section title={t`Amounts`}>
         <div class="field-pair">
           {isLeft(props, 'currency') && <CurrencyField {...props} />}
-          <TextField {...field('limit')} inputMode="decimal" whyDisabled={lock} optional />
+          <TextField {...field('limit')} inputMode="decimal" optional />
         </div>
       </Section>
       {showsTrade(sale) ? (
@@ -187,9 +169,7 @@ export function SaleFields(props: FieldProps & { readonly upload: Upload }): JSX
           <TradeFields {...props} />
         </More>
       )}
-      {hasKinds && (
-        <IncrementsEditor rows={edits.bind('increments')} kind={kind} currency={currency} hasBids={hasBids} />
-      )}
+      <IncrementsEditor rows={edits.bind('increments')} kind={kind} currency={currency} hasBids={hasBids} />
       <AdmissionFields {...props} />
     </>
   )
@@ -198,20 +178,17 @@ export function SaleFields(props: FieldProps & { readonly upload: Upload }): JSX
 /** What an auction house needs, and most charities do not. */
 function TradeFields(props: FieldProps): JSX.Element {
   const { edits } = props
-  const lock = useLock(props)
-  const number = (name: SaleText) =>
-    ({ ...bindField(props, name), inputMode: 'decimal', whyDisabled: lock }) as const
+  const number = (name: SaleText) => ({ ...bindField(props, name), inputMode: 'decimal' }) as const
   return (
     <>
       <Section title={t`Premium, fee and tax`}>
         {isLeft(props, 'premium') && <PremiumField {...props} />}
-        <TierList name="premium" tiers={edits.bind('tiers')} add={t`Add a premium tier`} whyDisabled={lock} />
+        <TierList name="premium" tiers={edits.bind('tiers')} add={t`Add a premium tier`} />
         <div class="field-pair">
           <TextField {...number('fee')} optional />
           <TextField {...number('tax')} />
           <SelectField
             {...bindField(props, 'taxOn')}
-            whyDisabled={lock}
             options={[
               ['both', t`Both`],
               ['premium', t`Premium only`],
@@ -232,24 +209,19 @@ function TradeFields(props: FieldProps): JSX.Element {
 
 function AdmissionFields(props: FieldProps): JSX.Element {
   const { sale, edits, hasBids } = props
-  const lock = useLock(props)
   const hasCards = useAreCardsOn()
   return (
     <Section
       title={tGuests`Guests`}
-      hint={
-        hasBids && !lock
-          ? t`A change applies to new paddles. Existing paddles and bids stay valid.`
-          : undefined
-      }
+      hint={hasBids ? t`A change applies to new paddles. Existing paddles and bids stay valid.` : undefined}
     >
-      <Checkbox label={saleLabels.needsApproval} checked={edits.bind('needsApproval')} whyDisabled={lock} />
-      {(!isCalledKind(edits.values.kind) || edits.values.showsAdvanceBids) && isFeatureOn('timed_sales') && (
+      <Checkbox label={saleLabels.needsApproval} checked={edits.bind('needsApproval')} />
+      {(!isCalledKind(edits.values.kind) || edits.values.showsAdvanceBids) && (
         <Checkbox label={saleLabels.allowsLowerMaximum} checked={edits.bind('allowsLowerMaximum')} />
       )}
       {(hasCards || sale.requiresCard) && (
         <>
-          <Checkbox label={saleLabels.requiresCard} checked={edits.bind('requiresCard')} whyDisabled={lock} />
+          <Checkbox label={saleLabels.requiresCard} checked={edits.bind('requiresCard')} />
           <p class="hint">{t`A bidder’s paddle then waits until they have saved a card, or you approve it. After the sale you can charge all saved cards.`}</p>
         </>
       )}
@@ -260,7 +232,6 @@ function AdmissionFields(props: FieldProps): JSX.Element {
 function ScheduleFields(props: FieldProps): JSX.Element {
   const { edits } = props
   const field = (name: SaleText) => ({ ...bindField(props, name), whyDisabled: lockOnBids(props) })
-  const hasCatalogue = isFeatureOn('catalogue')
   const zone = (
     <SelectField
       {...bindField(props, 'timeZone')}
@@ -277,29 +248,25 @@ function ScheduleFields(props: FieldProps): JSX.Element {
     )
   return (
     <>
-      {hasCatalogue && (
-        <div class="field-pair">
-          <TextField
-            {...field('opensAt')}
-            type="datetime-local"
-            optional
-            hint={t`Leave it empty to open when you publish.`}
-          />
-          {isLeft(props, 'closesAt') && <DateField {...props} />}
-          {zone}
-        </div>
-      )}
+      <div class="field-pair">
+        <TextField
+          {...field('opensAt')}
+          type="datetime-local"
+          optional
+          hint={t`Leave it empty to open when you publish.`}
+        />
+        {isLeft(props, 'closesAt') && <DateField {...props} />}
+        {zone}
+      </div>
       <div class="field-pair">
         <TextField {...field('every')} inputMode="numeric" hint={t`With 0, all lots close together.`} />
-        {hasCatalogue && (
-          <TextField
-            {...field('softClose')}
-            inputMode="numeric"
-            hint={t`A late bid leaves the others this long to respond. 0 turns it off.`}
-          />
-        )}
+        <TextField
+          {...field('softClose')}
+          inputMode="numeric"
+          hint={t`A late bid leaves the others this long to respond. 0 turns it off.`}
+        />
       </div>
-      {isFeatureOn('timed_sales') && Number(edits.values.every) > 0 && (
+      {Number(edits.values.every) > 0 && (
         <>
           <Checkbox
             label={saleLabels.extendsAlone}

@@ -9,7 +9,6 @@ import { splitBatches } from '../../../core/batches.ts'
 import { findSection } from '../../auction/sale-words.ts'
 import type { App } from '../../base/app.ts'
 import { InputError, messageOf } from '../../base/errors.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, type Bound, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
@@ -31,14 +30,13 @@ import { type CatalogueDialogProps, type SaleProps, useCatalogueDialog } from '.
 
 const hasBids = ({ lots }: Catalogue): boolean => lots.some(({ terms }) => terms.hasBids)
 
-export function SectionsPanel(props: SaleProps): JSX.Element | null {
+export function SectionsPanel(props: SaleProps): JSX.Element {
   const app = useApp()
   const { zone } = props
   const { sale } = props.catalogue
   const { sections = [] } = sale
   const open = useCatalogueDialog(props)
   const sizes = useLive((http) => loadOutline(http, sale.id), [sale.id]).data?.sections
-  if (!isFeatureOn('whole_gala')) return null
 
   const countLots = ({ id }: SectionBody): number | undefined =>
     sizes && (sizes.find((one) => one.id === id)?.lots ?? 0)

@@ -5,7 +5,6 @@ import { hasAuctioneer } from '../../../../protocol/sales/sale-kinds.ts'
 import { isEnded } from '../../../core/index.ts'
 import { findSection } from '../../auction/sale-words.ts'
 import { InputError } from '../../base/errors.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { promiseMail } from '../../base/mail-promise.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -38,9 +37,8 @@ export function TimeControls(props: TimeProps): JSX.Element | false {
   const { section } = props
   const catalogue = narrowCatalogue(props.catalogue, section)
   const { lots, sale } = catalogue
-  const isOn = isFeatureOn('corrections')
   const open = useCatalogueDialog(props)
-  const timed = isOn ? lots.map(({ view }) => view).filter(({ live }) => !live) : []
+  const timed = lots.map(({ view }) => view).filter(({ live }) => !live)
   const isPaused = sale.pausedAt !== undefined
   const isLive = hasAuctioneer(findSection(sale, section) ?? sale)
   const closeLabel = sale.sections && !section ? t`Close everything` : isLive ? undefined : t`Close now`

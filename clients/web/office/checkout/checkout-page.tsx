@@ -6,7 +6,6 @@ import type { CheckoutBody, CheckoutBuyerBody } from '../../../../protocol/offic
 import { buildPath } from '../../../core/api/call.ts'
 import { searchCheckout } from '../../../core/billing/invoices.ts'
 import { messageOf } from '../../base/errors.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { money } from '../../base/money-text.ts'
 import { language, t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -34,13 +33,14 @@ const focusTargets = {
 } as const
 
 export function CheckoutPage({ saleId }: { readonly saleId: string }): JSX.Element {
-  const hasSelfCheckout = isFeatureOn('whole_gala')
   return (
     <SaleFrame
       saleId={saleId}
       current="checkout"
       more={
-        <Permitted to="sale.edit">{hasSelfCheckout && <CheckoutSettingsButton saleId={saleId} />}</Permitted>
+        <Permitted to="sale.edit">
+          <CheckoutSettingsButton saleId={saleId} />
+        </Permitted>
       }
       beside={
         <DownloadButton

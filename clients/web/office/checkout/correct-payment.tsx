@@ -5,7 +5,6 @@ import type { JSX } from 'preact'
 import { invoiceTextLengthMax } from '../../../../protocol/office/billing/invoice-terms.ts'
 import type { InvoiceBody, PaymentBody } from '../../../../protocol/office/billing/invoices.ts'
 import { movePayment, searchCheckout, undoPayment } from '../../../core/billing/invoices.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -31,7 +30,7 @@ export function CorrectPaymentButton(
 ): JSX.Element | null {
   const { invoice, payment, onDone } = props
   const open = useOpenDialog()
-  const isMarked = payment.provider === 'staff' && payment.kind === 'payment' && isFeatureOn('lot_handovers')
+  const isMarked = payment.provider === 'staff' && payment.kind === 'payment'
   if (
     payment.undone ||
     (payment.provider && !isMarked) ||

@@ -1,11 +1,10 @@
 /** Shows the deposits that are due back, for one buyer or a whole sale, and records their refund. */
 import type { JSX } from 'preact'
-import type { RequestId, SaleId, SubjectId } from '../../../../protocol/ids.ts'
+import type { RequestId, SubjectId } from '../../../../protocol/ids.ts'
 import type { DueDeposit, DueDeposits } from '../../../../protocol/office/billing/deposits.ts'
 import type { CheckoutBuyerBody } from '../../../../protocol/office/billing/invoices.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { getCheckout } from '../../../core/billing/invoices.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -100,16 +99,10 @@ function RefundButton({
 }: RefundButtonProps): JSX.Element {
   const app = useApp()
   const sendOnce = useSendOnce()
-  const isUpgraded = isFeatureOn('one_position')
   const { amount, bidderId } = refund
 
-  async function send(key: RequestId): Promise<void> {
-    if (isUpgraded || bidderId === undefined)
-      await apiOf(app.http).refundDeposits({ id: saleId, body: refund, idempotencyKey: key })
-    // A reference counts once, so the key makes a repeated request harmless.
-    else
-      await app.http.recordDeposit(saleId as SaleId, { amount, bidderId, kind: 'refunded', reference: key })
-  }
+  const send = (key: RequestId) =>
+    apiOf(app.http).refundDeposits({ id: saleId, body: refund, idempotencyKey: key })
   async function record(): Promise<void> {
     const question = t`Have you paid ${money(amount, currency)} back? Recording it moves no money.`
     const text = `${question} ${t`This cannot be undone.`}`

@@ -3,7 +3,6 @@ import type { JSX } from 'preact'
 import type { CheckoutBuyerBody } from '../../../../protocol/office/billing/invoices.ts'
 import { isPractice } from '../../../../protocol/sales/practice.ts'
 import { apiOf } from '../../../core/api/index.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
@@ -18,7 +17,7 @@ interface StandingExemptionProps {
 export function StandingExemption({ buyer, onChange, saleId }: StandingExemptionProps): JSX.Element | null {
   const { http } = useApp()
   const { bidderId, taxExempt, taxExemptLater } = buyer
-  if (!(taxExempt || taxExemptLater) || !isFeatureOn('timed_sales') || isPractice(saleId)) return null
+  if (!(taxExempt || taxExemptLater) || isPractice(saleId)) return null
 
   const body = { bidderId, taxExempt: !taxExemptLater }
   return (

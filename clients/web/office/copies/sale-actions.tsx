@@ -5,7 +5,6 @@ import { titleLengthMax } from '../../../../protocol/limits.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { findTraits, hasAuctioneer } from '../../../../protocol/sales/sale-kinds.ts'
 import { apiOf } from '../../../core/api/index.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { isSaleroom } from '../../base/organisation.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
@@ -31,7 +30,7 @@ export function SaleCopyActions({ catalogue: { sale, lots }, zone }: ActionsProp
   const app = useApp()
   const may = useMay()
   const opened = useSignal<'copy' | 'practice' | undefined>(undefined)
-  if (!isFeatureOn('whole_gala') || !may('sale.edit')) return null
+  if (!may('sale.edit')) return null
   const open = (name: typeof opened.value) => async (): Promise<void> => {
     opened.value = name
   }
@@ -96,7 +95,6 @@ function CopyForm({
   const guests = useSignal(practice && mayAdmit)
   const changes = useLotChanges()
   const texts = useDatedTexts(sale)
-  const asksForTexts = !practice && isFeatureOn('public_pickup')
   const isLive = hasAuctioneer(sale)
   async function copy(): Promise<void> {
     if (title.value.trim() === '') throw new FieldError('title', t`Enter a title.`)
@@ -110,7 +108,7 @@ function CopyForm({
       practice,
       ...(lots.value !== 'none' && changes.read()),
       ...(atMs !== null && { [findTraits(sale).mainTime]: atMs }),
-      ...(asksForTexts && { replace: texts.read() }),
+      ...(!practice && { replace: texts.read() }),
     }
     const copied = await sendOnce(request, (key) =>
       apiOf(app.http).copySale({ id: sale.id, body: request, idempotencyKey: key }),
@@ -137,7 +135,7 @@ function CopyForm({
         optional
         hint={practice && !isLive ? t`Leave it empty to close in an hour.` : t`All other times move with it.`}
       />
-      {asksForTexts && texts.collectionFields}
+      {!practice && texts.collectionFields}
       {!practice && (
         <SelectField
           label={t`Lots to take along`}
@@ -159,7 +157,7 @@ function CopyForm({
         </>
       )}
       {mayAdmit && <Checkbox label={t`Keep approved bidders and their paddle numbers`} checked={guests} />}
-      {asksForTexts && texts.keptFields}
+      {!practice && texts.keptFields}
     </Form>
   )
 }

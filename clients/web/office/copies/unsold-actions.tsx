@@ -4,7 +4,6 @@ import type { JSX } from 'preact'
 import type { UnsoldLotsBody } from '../../../../protocol/office/copies.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -49,10 +48,9 @@ function MarkButton(
   return <ActionButton class="button button-small" label={label} {...nameRow(props)} onPress={mark} />
 }
 
-export function DisposeButtons(props: LotsProps): JSX.Element | null {
+export function DisposeButtons(props: LotsProps): JSX.Element {
   const { isAll, lots, sale } = props
   const open = useOpenDialog()
-  if (!isFeatureOn('customer_accounts')) return null
   const showDialog = (close: () => void): JSX.Element => (
     <Dialog title={t`Move to another sale`} onClose={close}>
       <MoveForm {...props} onDone={close} />

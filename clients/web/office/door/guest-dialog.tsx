@@ -31,7 +31,7 @@ import { routeToPerson } from '../../staff/person-link.tsx'
 import { useSendOnce } from '../../staff/use-send-once.ts'
 import { blameField, readDetails, readPaddle, useDetails } from '../people/fields.tsx'
 import { describeSeat } from '../people/people-list.tsx'
-import { confirmNumber, nameSharers, useSignOutOffer } from '../people/questions.ts'
+import { confirmNumber, nameSharers } from '../people/questions.ts'
 import { SwapPaddles } from '../people/swap-paddles.tsx'
 import { useTextConsent } from '../people/text-consent.tsx'
 
@@ -238,7 +238,6 @@ function DetailsForm({
   const isUnnamed = isStandIn(guest.name)
   // A placeholder's contact details are its host's.
   const details = useDetails(isUnnamed ? { ...guest, name: '', email: '', phone: '' } : guest)
-  const offerSignOut = useSignOutOffer()
   const consent = useTextConsent(guest, details.phone.value)
   const typed = useFollowingField(String(guest.paddle ?? ''), newPaddle?.toString())
   const table = useFollowingField(guest.table ?? '')
@@ -286,7 +285,6 @@ function DetailsForm({
         .admitBidder(sale.id, { bidderId, status: 'approved', ...(paddle && { number: paddle }) })
         .catch(explain)
     const saved = await checkIn(request)
-    await offerSignOut(guest, saved)
     onSaved(saved)
   }
   return (

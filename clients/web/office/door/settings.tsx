@@ -11,7 +11,6 @@ import {
   selfPaddlesFromMax,
 } from '../../../../protocol/sales/guest-terms.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -125,7 +124,7 @@ function CheckoutForm({ sale, onSaved }: SettingsProps): JSX.Element {
       throw new FieldError('rate', t`Enter at most ${cardFeeBasisPointsMax / 100}%.`)
     await http.editSale(sale.id, {
       collection: collection.value.trim() || null,
-      ...(isFeatureOn('public_pickup') && { showsCollection: isPublic.value || null }),
+      showsCollection: isPublic.value || null,
       cardFee: (rate.value + fixed.value).trim() === '' ? null : fee,
     })
     onSaved()

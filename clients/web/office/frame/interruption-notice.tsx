@@ -3,14 +3,12 @@ import type { JSX } from 'preact'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { usePostponed } from '../../auction/use-postponed.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
 import { momentInWords } from '../../base/words.ts'
 import { Link, Panel } from '../../staff/parts.tsx'
-import { holds } from '../../staff/permissions.tsx'
 
 const soonMs = 600_000
 
@@ -60,12 +58,10 @@ function Notice({ namesSale, sale }: NoticeProps): JSX.Element | null {
         )}
       </div>
       <div class="actions">
-        {missingBids && holds(permissions, 'bids.enter') && (
+        {missingBids && permissions.includes('bids.enter') && (
           <Link to={{ page: 'desk', id }} label={t`Enter known results`} />
         )}
-        {missingBids && isFeatureOn('unseen_closes') && permissions.includes('sale.edit') && (
-          <TakeDownButton sale={sale} />
-        )}
+        {missingBids && permissions.includes('sale.edit') && <TakeDownButton sale={sale} />}
         {postponed && sale.pausedAt === undefined && permissions.includes('sale.edit') && (
           <CloseSoonerButton sale={sale} postponed={postponed} />
         )}

@@ -21,7 +21,6 @@ export function ClusterPage(): JSX.Element {
         </p>
       )}
       {data?.cluster && <Picture view={data.cluster} isOld={isOld} />}
-      {data && !data.cluster && <p>{t`This view appears once all state nodes are upgraded.`}</p>}
     </>
   )
 }

@@ -3,7 +3,6 @@ import type { JSX } from 'preact'
 import {
   fields,
   type Field as LotField,
-  lotFields,
   privateFields,
   secretFields,
 } from '../../../spreadsheets/catalogue/fields.ts'
@@ -14,7 +13,6 @@ import {
   type Target,
 } from '../../../spreadsheets/catalogue/mapping.ts'
 import type { FileLots } from '../../../spreadsheets/catalogue/read-lots.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { isSaleroom } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'
 import { Field } from '../../base/ui/form.tsx'
@@ -58,7 +56,7 @@ export function Columns({ columns, onChoose, showsDonors, onShowDonors }: Column
         <span class="hint">{describeVisibility(column)}</span>
       )}
       <TitleQuestion guess={column} columns={columns} onSelect={select} />
-      {column.mayMultiply && isFeatureOn('timed_sales') && (
+      {column.mayMultiply && (
         <>
           <p class="office-warning">{t`Are bids for one unit? Unless you tick this, a bid is for the whole lot.`}</p>
           <label class="check">
@@ -136,9 +134,7 @@ function TitleQuestion({ columns, guess, onSelect }: TitleQuestionProps): JSX.El
 
 function listOptions({ language, target }: MappedColumn): JSX.Element {
   function isOffered(field: LotField): boolean {
-    const { feature } = lotFields[field]
     if (field === target) return true
-    if (feature !== undefined) return isFeatureOn(feature)
     return !isSaleroom() || (field !== 'donor' && field !== 'contact')
   }
   const option = (field: LotField): JSX.Element => (

@@ -293,12 +293,6 @@ function Changes({
         ))}
       </div>
       <Findings isError title={t`Bidders may see private details`} lines={listExposures(mapping)} />
-      <Findings
-        title={t`Please check`}
-        lines={notices
-          .filter(({ code }) => code === 'private_unsupported')
-          .map((one) => describeProblem(one))}
-      />
       <details open={rows.length <= 10 || count(rows, 'changed') + refused > 0}>
         <summary>{t`List of lots`}</summary>
         <Table

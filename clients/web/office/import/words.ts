@@ -114,7 +114,6 @@ const summaries: Readonly<Record<Code, string | ((detail: string, field: string)
   title_from_description: (rows) => t`The title is the beginning of the description. Rows affected: ${rows}.`,
   opening_from_value: (rows) => t`The opening bid is worked out from the value. Rows affected: ${rows}.`,
   value_unread: t`This is not one amount, so the receipt will state no value.`,
-  private_unsupported: t`Private columns are left out until the operator finishes the upgrade.`,
 }
 
 export function describeProblem(problem: Problem | TableError): string {
@@ -125,7 +124,6 @@ export function describeProblem(problem: Problem | TableError): string {
 }
 
 export function describeRefusal({ code, detail = '', stored }: PlannedLot): string {
-  if (code === 'feature_off') return t`Lots cannot be edited until the operator finishes the upgrade.`
   if (code === 'state_changed') return t`Someone changed this lot in the meantime. Import again.`
   if (stored !== undefined && stored.status !== 'open' && stored.status !== 'scheduled')
     return t`Bidding on this lot has ended.`

@@ -10,7 +10,6 @@ import { messageOf } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Form, TextField } from '../../base/ui/form.tsx'
-import { useLive } from '../../base/ui/use-live.ts'
 import { Panel, SelectField } from '../../staff/parts.tsx'
 import { blameField } from '../people/fields.tsx'
 import { duties } from './jobs-dialog.tsx'
@@ -48,9 +47,8 @@ export function InvitePanel({ sale, onInvited }: InviteProps): JSX.Element {
   const job = useSignal<SaleJob | ''>('')
   const name = useSignal('')
   const email = useSignal('')
-  const hasVolunteers = useLive((http) => http.signInMethods()).data?.upgradeWaits !== true
   const role = useSignal<string>('volunteer')
-  const chosen = (role.value === 'volunteer' && !hasVolunteers ? 'seller' : role.value) as StaffRole
+  const chosen = role.value as StaffRole
   const takesJobs = chosen === 'volunteer' || chosen === 'seller'
   async function invite(): Promise<void> {
     const address = email.value.trim()
@@ -83,7 +81,7 @@ export function InvitePanel({ sale, onInvited }: InviteProps): JSX.Element {
           label={t`Role`}
           name="role"
           value={role}
-          options={Object.entries(roleWords).filter(([one]) => hasVolunteers || one !== 'volunteer')}
+          options={Object.entries(roleWords)}
           hint={roleHints[chosen]}
         />
         {sale && takesJobs && (

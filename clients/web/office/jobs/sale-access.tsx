@@ -7,7 +7,7 @@ import { t } from '../../base/text.ts'
 import { Loaded } from '../../base/ui/load.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
 import { useIsOperator } from '../../staff/parts.tsx'
-import { holds, permissionOfSection } from '../../staff/permissions.tsx'
+import { permissionOfSection } from '../../staff/permissions.tsx'
 import { SaleScope } from '../../staff/sale-scope.tsx'
 
 /** Where a cashier, a clerk, a door volunteer and a bookkeeper begin. */
@@ -34,7 +34,7 @@ function JobAccess({ id, section, children }: SaleAccessProps): JSX.Element {
     <Loaded from={load}>
       {({ sale }) => {
         const mayOpen = (one: SaleSection | undefined): boolean =>
-          sale?.permissions === undefined || holds(sale.permissions, permissionOfSection(one))
+          sale?.permissions === undefined || sale.permissions.includes(permissionOfSection(one))
         const isRefused = section !== undefined && !mayOpen(section)
         return (
           <SaleScope permissions={sale?.permissions}>

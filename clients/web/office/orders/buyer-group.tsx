@@ -6,7 +6,6 @@ import { groupedOrdersMax } from '../../../../protocol/office/order-actions.ts'
 import { isMoneyHold, type OrderWait } from '../../../../protocol/office/order-marks.ts'
 import { markOrders } from '../../../core/billing/orders.ts'
 import { InputError } from '../../base/errors.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
@@ -56,8 +55,7 @@ export function BuyerGroup({
 }: Pick<Group, 'orders'> & { readonly wait: OrderWait }): JSX.Element {
   const [first] = orders
   const buyer = first.buyerName ?? first.buyerId
-  // An older server sends no `allowed`, and has neither slips nor marks for a group.
-  const mark = first.allowed && markByWait[wait]
+  const mark = markByWait[wait]
 
   return (
     <section class="panel order-group" aria-label={buyer}>
@@ -91,7 +89,7 @@ function HeldLotsButtons({ orders, buyer }: GroupProps): JSX.Element | null {
   const open = useOpenDialog()
   const held = orders.filter((order) => isMoneyHold(order.hold) && isAllowed(order, 'release'))
   const moved = orders.filter((order) => order.hold === 'address' && isAllowed(order, 'packed'))
-  if (Math.max(held.length, moved.length) < 2 || !isFeatureOn('lasting_holds')) return null
+  if (Math.max(held.length, moved.length) < 2) return null
 
   const releaseLabel = t`Release ${countLots(held.length)}`
   const showRelease = (close: () => void): JSX.Element => (

@@ -4,7 +4,6 @@ import type { DoorBody } from '../../../../protocol/office/door.ts'
 import { hasAuctioneer } from '../../../../protocol/sales/sale-kinds.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { fetchSaleTotals } from '../../../core/billing/accounts.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { Loaded } from '../../base/ui/load.tsx'
@@ -172,26 +171,23 @@ const step = (title: string, text: string, page: SalePageName, label: string) =>
 
 function SettleSteps({ catalogue: { sale } }: CatalogueProps): JSX.Element {
   const { currency, id } = sale
-  const hasInvoices = isFeatureOn('invoices')
   const may = useMay()
   const load = useLive(
-    async (http) =>
-      hasInvoices ? Promise.all([fetchSaleTotals(http, id), apiOf(http).listStatements({ id })]) : null,
-    [id, hasInvoices],
+    (http) => Promise.all([fetchSaleTotals(http, id), apiOf(http).listStatements({ id })]),
+    [id],
   )
   return (
     <Loaded from={load}>
-      {(data) => {
-        const [totals, consignors] = data ?? []
-        const { testPayments = 0, uninvoiced = 0, unsold = 0 } = totals ?? {}
+      {([totals, consignors]) => {
+        const { testPayments = 0, uninvoiced = 0, unsold = 0 } = totals
         const {
           depositToRefund = 0,
           toAsk = 0,
           toRefund = 0,
           waiting = 0,
           withheld = 0,
-        } = totals?.unsettled ?? {}
-        const owed = consignors?.statements.filter((one) => !isSettled(one) || one.balance > 0).length ?? 0
+        } = totals.unsettled ?? {}
+        const owed = consignors.statements.filter((one) => !isSettled(one) || one.balance > 0).length
         const steps = [
           toAsk > 0 &&
             step(

@@ -5,7 +5,6 @@ import type { SaleId } from '../../../../protocol/ids.ts'
 import { countWithdrawn, isCalledOff } from '../../../../protocol/sales/called-off.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { isSaleroom, publicUrl } from '../../base/organisation.ts'
 import { hashOf, houseUrlOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
@@ -43,11 +42,7 @@ function Overview(props: CatalogueProps): JSX.Element {
   const stage = findStage(sale, countLots(lots), session.serverNowMs())
   const offered = lots.filter(({ view }) => view.status !== 'cancelled')
   const isOff = isCalledOff(sale, countWithdrawn(lots.map(({ view }) => view)))
-  const hasDoor = isFeatureOn('one_account')
-  const door = useLive(
-    async (http) => (hasDoor ? apiOf(http).showDoor({ id }) : undefined),
-    [id, hasDoor],
-  ).data
+  const door = useLive((http) => apiOf(http).showDoor({ id }), [id]).data
 
   const beside = (
     <>

@@ -26,7 +26,7 @@ interface SaleFiguresProps {
   readonly zone: string
   /** The number of lots, without the withdrawn ones. */
   readonly lots: number
-  /** Absent while it loads, and until the feature `one_account` is on. */
+  /** Absent while it loads. */
   readonly door: DoorBody | undefined
 }
 

@@ -9,7 +9,6 @@ import type { PaddleBody, PaddlesBody, SaleBody } from '../../../../protocol/sal
 import { apiOf } from '../../../core/api/index.ts'
 import type { HouseHttp } from '../../../core/index.ts'
 import { allPages } from '../../base/all-pages.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -72,10 +71,10 @@ const filters = new Map<string, Filter>([
 ])
 
 /** Waiting requests come first. */
-async function loadGuests(http: HouseHttp, saleId: SaleId, hasPeople: boolean): Promise<Guest[]> {
+async function loadGuests(http: HouseHttp, saleId: SaleId): Promise<Guest[]> {
   const [paddlePages, peoplePages] = await Promise.all([
     allPages<number, PaddlesBody>((query) => http.paddles(saleId, query)),
-    hasPeople ? allPages<string, PeopleBody>((query) => http.people({ ...query, saleId })) : [],
+    allPages<string, PeopleBody>((query) => http.people({ ...query, saleId })),
   ])
   const people = new Map(peoplePages.flatMap((page) => page.people).map((person) => [person.id, person]))
   return paddlePages
@@ -112,10 +111,8 @@ interface GuestsProps extends Pick<GuestsPageProps, 'show'> {
 
 function Guests({ sale, show = '' }: GuestsProps): JSX.Element {
   const may = useMay()
-  const hasPeople = isFeatureOn('people')
   const mayAdmit = may('paddles.admit')
-  const hasGuestTerms = isFeatureOn('one_account')
-  const list = useLive((http) => loadGuests(http, sale.id, hasPeople), [hasPeople])
+  const list = useLive((http) => loadGuests(http, sale.id))
   const dialogs = useDialogs({ sales: [sale], sale })
 
   const seesBids = !sale.draft && (may('money.read') || may('desk.read'))
@@ -132,8 +129,8 @@ function Guests({ sale, show = '' }: GuestsProps): JSX.Element {
     <>
       {mayAdmit && <LinkButton saleId={sale.id} />}
       {mayAdmit && <SwapPaddlesButton sale={sale} />}
-      {hasGuestTerms && <DuplicatesButton dialogs={dialogs} />}
-      {hasGuestTerms && may('sale.edit') && <GuestSettingsButton sale={sale} />}
+      <DuplicatesButton dialogs={dialogs} />
+      {may('sale.edit') && <GuestSettingsButton sale={sale} />}
     </>
   )
   return (
@@ -141,8 +138,8 @@ function Guests({ sale, show = '' }: GuestsProps): JSX.Element {
       saleId={sale.id}
       sale={sale}
       current="guests"
-      actions={hasPeople && mayAdmit && <AddButton dialogs={dialogs} />}
-      beside={hasPeople && mayAdmit && <ListButtons dialogs={dialogs} />}
+      actions={mayAdmit && <AddButton dialogs={dialogs} />}
+      beside={mayAdmit && <ListButtons dialogs={dialogs} />}
       more={more}
     >
       <ListPanel title={tGuests`Guests`}>
@@ -170,17 +167,7 @@ interface RowsProps {
 function BidderRows(props: RowsProps): JSX.Element {
   const { id } = props.sale
   const load = useLive((http) => apiOf(http).showSaleFigures({ id, query: { with: 'bidderIds' } }), [id])
-  return (
-    <Loaded from={load}>
-      {({ bidderIds }) =>
-        bidderIds === undefined ? (
-          <p class="hint">{t`This list is available once the upgrade is finished.`}</p>
-        ) : (
-          <GuestRows {...props} bidderIds={bidderIds} />
-        )
-      }
-    </Loaded>
-  )
+  return <Loaded from={load}>{({ bidderIds = [] }) => <GuestRows {...props} bidderIds={bidderIds} />}</Loaded>
 }
 
 function GuestRows(props: RowsProps & { readonly bidderIds?: readonly string[] }): JSX.Element {

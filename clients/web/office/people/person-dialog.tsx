@@ -27,7 +27,7 @@ import {
   useDetails,
   useSaleId,
 } from './fields.tsx'
-import { confirmNumber, useSignOutOffer } from './questions.ts'
+import { confirmNumber } from './questions.ts'
 import { useTextConsent } from './text-consent.tsx'
 
 interface PersonProps extends SaleChoice {
@@ -50,7 +50,6 @@ async function findInSale(http: HouseHttp, { id: saleId }: SaleBody, id: Subject
 
 export function DetailsDialog({ person, onDone, onClose }: PersonProps): JSX.Element {
   const { http } = useApp()
-  const offerSignOut = useSignOutOffer()
   const details = useDetails(person)
   const consent = useTextConsent(person, details.phone.value)
   const vouch = useSignal(false)
@@ -63,7 +62,6 @@ export function DetailsDialog({ person, onDone, onClose }: PersonProps): JSX.Ele
       ...(needsVouching && vouch.value && { email, vouch: true }),
     }
     if (Object.keys(change).length > 0) await http.changeBuyer(person.id, change).catch(blameField)
-    await offerSignOut(person, { email, phone: details.phone.value })
     onDone(t`Saved.`)
   }
   return (

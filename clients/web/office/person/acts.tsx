@@ -4,7 +4,6 @@ import type { ComponentChildren, JSX } from 'preact'
 import { buildPath } from '../../../core/api/call.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import type { App } from '../../base/app.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { maySell } from '../../base/identity.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -185,11 +184,10 @@ export function useActs(
 ): Readonly<Record<'main' | 'beside' | 'more', ComponentChildren>> {
   const app = useApp()
   const scene: Scene = { app, profile, dialogs, may: useMay(), isOperator: useIsOperator() }
-  const hasPeople = isFeatureOn('people')
   const offered: Acts = [
     ...listAdmissionActs(scene),
     ...listEveningActs(scene),
-    ...(hasPeople ? listRecordActs(scene) : []),
+    ...listRecordActs(scene),
     ...listPaddleActs(scene),
     ...listBlockActs(scene),
   ]

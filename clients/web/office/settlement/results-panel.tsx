@@ -6,10 +6,8 @@ import { computeLotTotal } from '../../../../protocol/auctions/multiplier.ts'
 import { matchPerson } from '../../../../protocol/auctions/search.ts'
 import { addCapped } from '../../../../protocol/money.ts'
 import { judgePayment, type PaymentState } from '../../../../protocol/office/billing/invoice-terms.ts'
-import type { PurchaseOffersBody } from '../../../../protocol/office/billing/resale.ts'
 import { isLotNumber } from '../../../../protocol/sales/lots.ts'
 import { listSaleOffers } from '../../../core/billing/resale.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { money } from '../../base/money-text.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
@@ -46,16 +44,12 @@ interface ResultsProps {
 
 export function SaleResults({ catalogue, zone, show }: ResultsProps): JSX.Element {
   const { sale, lots } = catalogue
-  const hasInvoices = isFeatureOn('invoices')
-  const results = useLive((http) => loadPurchases(http, sale.id, hasInvoices), [sale.id, hasInvoices])
-  const offers = useLive<PurchaseOffersBody>(
-    async (http) => (hasInvoices ? listSaleOffers(http, sale.id) : { offers: [] }),
-    [hasInvoices],
-  )
+  const results = useLive((http) => loadPurchases(http, sale.id), [sale.id])
+  const offers = useLive((http) => listSaleOffers(http, sale.id), [sale.id])
   const changed = useSignal<RecordedPurchase | undefined>(undefined)
   const search = useSignal('')
   const filter = useSignal<string>(show === belowReserveFilter ? show : '')
-  const isBelowReserveOnly = hasInvoices && filter.value === belowReserveFilter
+  const isBelowReserveOnly = filter.value === belowReserveFilter
   const isJoining = useSignal(false)
   async function openJoin(): Promise<void> {
     isJoining.value = true
@@ -67,27 +61,23 @@ export function SaleResults({ catalogue, zone, show }: ResultsProps): JSX.Elemen
   const buttons = (
     <>
       {results.data?.some(isLive) && <SecondOneButton sale={sale} />}
-      {hasInvoices && (
-        <Permitted to="purchases.assign">
-          <ActionButton label={t`Join two paddles`} onPress={openJoin} />
-        </Permitted>
-      )}
+      <Permitted to="purchases.assign">
+        <ActionButton label={t`Join two paddles`} onPress={openJoin} />
+      </Permitted>
     </>
   )
 
   return (
     <>
       <ListBar label={t`Search results`} placeholder={t`Lot, paddle, name or title`} search={search}>
-        {hasInvoices && (
-          <ListFilter
-            label={t`Show`}
-            value={filter}
-            options={[
-              ['', t`All results`],
-              [belowReserveFilter, t`Below reserve`],
-            ]}
-          />
-        )}
+        <ListFilter
+          label={t`Show`}
+          value={filter}
+          options={[
+            ['', t`All results`],
+            [belowReserveFilter, t`Below reserve`],
+          ]}
+        />
       </ListBar>
       {!isBelowReserveOnly && (
         <Panel title={t`Results`} actions={<Menu about={t`Results`} beside={buttons} />}>
@@ -113,7 +103,7 @@ export function SaleResults({ catalogue, zone, show }: ResultsProps): JSX.Elemen
           </Loaded>
         </Panel>
       )}
-      {hasInvoices && results.data && (
+      {results.data && (
         <>
           <UnsoldPanel
             catalogue={catalogue}

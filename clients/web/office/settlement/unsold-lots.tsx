@@ -57,7 +57,7 @@ export function UnsoldPanel(props: UnsoldProps): JSX.Element {
   const tops = new Map(below.data?.lots.map((top) => [top.lot, top]))
   const all = catalogue.lots.map((lot) => ({ ...lot, top: tops.get(lot.terms.lot) }))
 
-  // An older server names no top bidders, and its unsold lots are listed without them.
+  // If the top bidders cannot be read, the unsold lots are listed without them.
   const isLoading = below.data === undefined && below.error === undefined
   if (isBelowReserveOnly || isLoading)
     return <Loaded from={below}>{() => <UnsoldLots {...props} lots={all.filter(({ top }) => top)} />}</Loaded>

@@ -4,7 +4,6 @@ import type { JSX } from 'preact'
 import type { ShownTextCause } from '../../../../protocol/office/text-kinds.ts'
 import type { Readiness, ReadinessCheck } from '../../../../protocol/operating/readiness.ts'
 import { apiOf } from '../../../core/api/index.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import { momentInWords } from '../../base/words.ts'
 import { Link, PageHead } from '../../staff/parts.tsx'
@@ -80,9 +79,7 @@ const sentences: Readonly<Record<string, (detail: string) => string>> = {
   clock_off: (seconds) =>
     [
       t`Auction time differs from the server’s clock by ${seconds} seconds, so lots may close at the wrong time.`,
-      isFeatureOn('unseen_closes')
-        ? t`If auction time is ten minutes or more behind, correcting it moves timed lots whose close has passed to a later day.`
-        : t`Pause any sale whose close has passed, or its lots may sell while bidders are away.`,
+      t`If auction time is ten minutes or more behind, correcting it moves timed lots whose close has passed to a later day.`,
       t`Correct the server’s clock, then run: martillo house shift-clock --to now`,
     ].join(' '),
   clock_device: (seconds) =>

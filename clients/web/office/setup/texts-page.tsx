@@ -22,24 +22,21 @@ export function TextsPage(): JSX.Element {
     <>
       <PageHead title={t`Text messages`} />
       <Loaded from={setup}>
-        {({ texts }) =>
-          // A server of release 0.7.0 has no such part.
-          texts && (
-            <>
-              <Forecast />
-              {texts.on && <TextDelivery />}
-              {texts.on && <Replies />}
-              <TextSetup status={texts} />
-            </>
-          )
-        }
+        {({ texts }) => (
+          <>
+            <Forecast />
+            {texts.on && <TextDelivery />}
+            {texts.on && <Replies />}
+            <TextSetup status={texts} />
+          </>
+        )}
       </Loaded>
     </>
   )
 }
 
 function TextSetup(props: PartProps<'texts'>): JSX.Element {
-  const { from = '', on, perSecond } = props.status
+  const { from = '', on } = props.status
   const { bind, read, secret, text } = useFields(props.status, { perDay: '3000', perNumber: '40' })
 
   function readBody(): object {
@@ -91,17 +88,14 @@ function TextSetup(props: PartProps<'texts'>): JSX.Element {
         })}
         {text('perDay', t`Texts per day`, { inputMode: 'numeric' })}
         {text('perNumber', t`Alerts per number and day`, { inputMode: 'numeric' })}
-        {/* A server of release 0.8.0 reports no rate, and would ignore these. */}
-        {perSecond !== undefined && [
-          text('perSecond', t`Segments per second`, {
-            inputMode: 'numeric',
-            hint: t`Twilio states your sender’s rate. A toll-free number has 3.`,
-          }),
-          text('privacyUrl', t`Link to your privacy notice`, {
-            hint: tGuests`Carriers look for both links where guests agree to texts.`,
-          }),
-          text('termsUrl', t`Link to your terms`),
-        ]}
+        {text('perSecond', t`Segments per second`, {
+          inputMode: 'numeric',
+          hint: t`Twilio states your sender’s rate. A toll-free number has 3.`,
+        })}
+        {text('privacyUrl', t`Link to your privacy notice`, {
+          hint: tGuests`Carriers look for both links where guests agree to texts.`,
+        })}
+        {text('termsUrl', t`Link to your terms`)}
       </div>
       {text('testTo', t`Mobile number for the test`, { required: true, type: 'tel', autocomplete: 'tel' })}
     </SetupPanel>

@@ -5,7 +5,6 @@ import type { JSX } from 'preact'
 import type { HouseSettings } from '../../../../protocol/http/http-answers.ts'
 import type { HouseHttp } from '../../../core/index.ts'
 import { messageOf } from '../../base/errors.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { zoneName } from '../../base/local-moment.ts'
 import { organisation } from '../../base/organisation.ts'
 import { pictureAddress } from '../../base/picture-address.ts'
@@ -38,7 +37,6 @@ interface Site {
 
 export function useSite(settings: HouseSettings): Site {
   const { http } = useApp()
-  const hasLook = isFeatureOn('sale_day')
   const isNew = settings.organisationName === undefined && settings.requiredContact === undefined
   const emailChoice = useSignal(settings.requiredContact?.includes('email'))
   const site: Site = {
@@ -65,7 +63,9 @@ export function useSite(settings: HouseSettings): Site {
       await http.configureHouse({
         organisationName: site.name.value.trim(),
         timeZone: site.zone.value,
-        ...(hasLook && { logo: site.logo.value, colour, currency: site.currency.value }),
+        logo: site.logo.value,
+        colour,
+        currency: site.currency.value,
         organisationKind: site.kind.value,
         paperSize: site.paperSize.value,
         ...others,
@@ -76,7 +76,6 @@ export function useSite(settings: HouseSettings): Site {
 }
 
 export function SiteFields({ site }: { readonly site: Site }): JSX.Element {
-  const hasLook = isFeatureOn('sale_day')
   return (
     <>
       <TextField
@@ -86,59 +85,54 @@ export function SiteFields({ site }: { readonly site: Site }): JSX.Element {
         maxLength={120}
         hint={t`Bidders see it on every page and in every e-mail.`}
       />
-      {hasLook && (
-        <div class="field-pair">
-          <SelectField
-            label={t`We are`}
-            name="organisationKind"
-            value={site.kind}
-            options={[
-              ['charity', t`A charity`],
-              ['saleroom', t`An auction house`],
-              ['', t`Something else, or both`],
-            ]}
-            hint={t`The office shows what your kind of organisation uses.`}
-          />
-          <SelectField
-            label={t`Currency`}
-            name="currency"
-            value={site.currency}
-            options={listCurrencies(site.currency.value)}
-            hint={t`For new sales.`}
-          />
-        </div>
-      )}
+      <div class="field-pair">
+        <SelectField
+          label={t`We are`}
+          name="organisationKind"
+          value={site.kind}
+          options={[
+            ['charity', t`A charity`],
+            ['saleroom', t`An auction house`],
+            ['', t`Something else, or both`],
+          ]}
+          hint={t`The office shows what your kind of organisation uses.`}
+        />
+        <SelectField
+          label={t`Currency`}
+          name="currency"
+          value={site.currency}
+          options={listCurrencies(site.currency.value)}
+          hint={t`For new sales.`}
+        />
+      </div>
     </>
   )
 }
 
 /** The fields that have good defaults. */
 export function LookFields({ site }: { readonly site: Site }): JSX.Element {
-  const hasLook = isFeatureOn('sale_day')
   return (
     <>
-      {hasLook && (
-        <div class="field-pair">
-          <LogoField site={site} />
-          <Field
-            label={t`Colour`}
-            name="colour"
-            hint={t`Buttons and links use it, darker or lighter where text would be hard to read.`}
-          >
-            {(control) => (
-              <input
-                {...control}
-                class="site-colour"
-                type="color"
-                value={site.colour.value}
-                onInput={(event) => {
-                  site.colour.value = event.currentTarget.value
-                }}
-              />
-            )}
-          </Field>
-        </div>
-      )}
+      <div class="field-pair">
+        <LogoField site={site} />
+        <Field
+          label={t`Colour`}
+          name="colour"
+          hint={t`Buttons and links use it, darker or lighter where text would be hard to read.`}
+        >
+          {(control) => (
+            <input
+              {...control}
+              class="site-colour"
+              type="color"
+              value={site.colour.value}
+              onInput={(event) => {
+                site.colour.value = event.currentTarget.value
+              }}
+            />
+          )}
+        </Field>
+      </div>
       <div class="field-pair">
         <SelectField
           label={t`Time zone`}
@@ -151,18 +145,16 @@ export function LookFields({ site }: { readonly site: Site }): JSX.Element {
               : t`Suggested by your browser. E-mail uses UTC until you save.`
           }
         />
-        {hasLook && (
-          <SelectField
-            label={t`Paper size`}
-            name="paperSize"
-            value={site.paperSize}
-            options={[
-              ['', t`As usual where the sale is held`],
-              ['a4', 'A4'],
-              ['letter', t`US Letter`],
-            ]}
-          />
-        )}
+        <SelectField
+          label={t`Paper size`}
+          name="paperSize"
+          value={site.paperSize}
+          options={[
+            ['', t`As usual where the sale is held`],
+            ['a4', 'A4'],
+            ['letter', t`US Letter`],
+          ]}
+        />
       </div>
     </>
   )

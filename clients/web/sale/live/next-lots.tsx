@@ -34,14 +34,13 @@ interface QueueProps {
   readonly marks: OwnMarks
 }
 
-/** The lots after the featured one. `undefined` if the server does not list them. */
+/** The lots after the featured one. `undefined` until the summary has arrived. */
 function useQueue({ front, lots }: QueueProps): readonly AuctionId[] | undefined {
   // A new summary raises the revision, which renders this component again.
   const revision = lots.revision.value
   return useMemo(() => {
     const { summary } = lots
-    // Fallback for release 0.11.0, whose summary has no `live`.
-    if (summary === undefined || (summary.live === undefined && summary.scheduled > 0)) return undefined
+    if (summary === undefined) return undefined
     const saleId = lotOfId(front.id)?.saleId as SaleId
     return listLotsAfter(numberOf(front), summary).map((number) => lotIdOf(saleId, number))
   }, [front.id, revision])

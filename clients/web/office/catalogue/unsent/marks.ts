@@ -6,13 +6,12 @@ import type { HttpRequestOf } from '../../../../../protocol/http/http-bodies.ts'
 import type { AuctionId } from '../../../../../protocol/ids.ts'
 import type { CatalogueEntry } from '../../../../../protocol/sales/catalogue-answers.ts'
 import type { HouseHttp } from '../../../../core/index.ts'
-import { isFeatureOn } from '../../../base/features.ts'
 import type { Attempt, UnsentLot } from './store.ts'
 
 const heading = 'Upload id'
 
-/** Pictures identify a lot by themselves, and private fields need the feature `catalogue`. */
-export const needsMark = ({ images }: UnsentLot): boolean => images.length === 0 && isFeatureOn('catalogue')
+/** Pictures identify a lot by themselves. */
+export const needsMark = ({ images }: UnsentLot): boolean => images.length === 0
 
 export function addMark(request: HttpRequestOf<'createLot'>, { key }: Attempt): HttpRequestOf<'createLot'> {
   return { ...request, private: { ...request.private, [heading]: key } }
