@@ -4,7 +4,6 @@ import type { Cluster } from '../../../state-cluster/engine.ts'
 import { problemAnswer } from '../http/answers.ts'
 import type { senderOf } from '../http/call-parts.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
-import { featureOffAnswer, isFeatureOn } from './features.ts'
 import { firstGroup } from './revoked.ts'
 
 export const tooManyRevoked = "too many subjects have revoked tokens: revoke everyone's tokens first"
@@ -16,7 +15,6 @@ export async function endSessions(
   by: ReturnType<typeof senderOf>,
   kind: 'devices' | 'role' = 'devices',
 ): Promise<HttpAnswer | undefined> {
-  if (!(await isFeatureOn(cluster, 'own_records'))) return featureOffAnswer('own_records')
   const reply = await cluster.propose(firstGroup(cluster), { type: 'revoke_tokens', subject, by, kind })
   return reply.ok ? undefined : problemAnswer(reply.code, { detail: tooManyRevoked })
 }

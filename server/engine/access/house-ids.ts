@@ -13,15 +13,12 @@ import { type Cluster, isUnnamedId, reads } from '../../../state-cluster/engine.
 import { actsAs, operatorId } from '../auth/caller.ts'
 import { invalid } from '../http/call-parts.ts'
 import type { Call } from '../http/route.ts'
-import { isFeatureOn } from './features.ts'
 import { invitedPrefix } from './revoked.ts'
 import type { Verdict } from './rules.ts'
 
 /** The house's ids, apart from those of invited staff. Rejects with `ClusterError`. */
 export async function readHouseIds(cluster: Pick<Cluster, 'groups' | 'read'>): Promise<SubjectId[]> {
-  const stored = (await isFeatureOn(cluster, 'independent_sellers'))
-    ? await cluster.read(reads.operatorIds, {})
-    : []
+  const stored = await cluster.read(reads.operatorIds, {})
   return [operatorId, demoSellerId as SubjectId, ...stored]
 }
 

@@ -7,7 +7,7 @@
  * read or later than the new token.
  */
 import type { GroupId, SubjectId } from '../../../protocol/ids.ts'
-import { type Cluster, featureNameOf, type RevokedTokens, reads } from '../../../state-cluster/engine.ts'
+import { type Cluster, type RevokedTokens, reads } from '../../../state-cluster/engine.ts'
 import { endedSessionMessage, type Identity, isEndedSession } from '../auth/auth.ts'
 import { subjectOf } from '../auth/caller.ts'
 import { findNewestSerial, type Sponsor } from '../auth/sign-outs.ts'
@@ -64,9 +64,7 @@ export const revokedAnswer = (): HttpAnswer =>
 
 /** The time until which a buyer's sessions are ended, or 0. It is as fresh as `readRevoked`. */
 export async function readTokensValidAfter(cluster: Cluster, buyerId: SubjectId): Promise<number> {
-  const { features } = await cluster.read(reads.house, { groupId: firstGroup(cluster) })
-  const isKept = features.some((feature) => featureNameOf(feature) === 'people')
-  return isKept ? await cluster.read(reads.tokensValidAfter, { buyerId }) : 0
+  return await cluster.read(reads.tokensValidAfter, { buyerId })
 }
 
 /** Refuses a token that a first verification, or a correction of its buyer's address or number, has ended. */

@@ -14,7 +14,6 @@ import { identityOf, invalid, propose, senderOf } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { endSessions } from './end-sessions.ts'
-import { isFeatureOn } from './features.ts'
 import {
   awaitRevoked,
   dateAfter,
@@ -58,7 +57,7 @@ async function issueToken(
     return invalid('this subject belongs to the identity provider, which issues its tokens')
   const { subject: actor, ...by } = senderOf(call, body.reason)
   const startedMs = clock.nowMs()
-  const isForOperator = roles.includes('operator') && (await isFeatureOn(cluster, 'independent_sellers'))
+  const isForOperator = roles.includes('operator')
   // Record the audit event first, so that no token is in use without one.
   await propose(cluster, firstGroup(cluster), {
     type: 'note_act',

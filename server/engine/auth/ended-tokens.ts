@@ -2,7 +2,7 @@
 
 import { iteratePages } from '../../../lib/runtime/read-pages.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
-import { type Cluster, featureNameOf, reads } from '../../../state-cluster/engine.ts'
+import { type Cluster, reads } from '../../../state-cluster/engine.ts'
 import type { Tokens } from './auth.ts'
 import type { Merge } from './merges.ts'
 
@@ -29,14 +29,8 @@ export class EndedTokens {
   }
 
   /** Applies what is new since the last call, and returns whether there was anything. Rejects with `ClusterError`. */
-  async catchUp(features: readonly number[]): Promise<boolean> {
-    const names = features.map(featureNameOf)
-    if (!names.includes('people')) return false
-
-    const results = await Promise.allSettled([
-      this.#followBuyers(),
-      names.includes('staff_jobs') && this.#followLinks(),
-    ])
+  async catchUp(): Promise<boolean> {
+    const results = await Promise.allSettled([this.#followBuyers(), this.#followLinks()])
     // A failure is thrown only once both have ended, so that neither overlaps the next call.
     let hasChanged = false
     for (const result of results) {

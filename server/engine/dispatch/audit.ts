@@ -18,7 +18,6 @@ import type { OperationId } from '../../../protocol/operations/index.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { bookIdOfRecord, ClusterError, type Command } from '../../../state-cluster/engine.ts'
-import { isFeatureOn } from '../access/features.ts'
 import { type Fields, readField } from '../access/fields.ts'
 import type { Admitted } from '../access/guards.ts'
 import type { ActPart, Meter, OwedMeter } from '../access/meters.ts'
@@ -101,12 +100,9 @@ export class AuditLog {
     if (!isStaffAct || isDryRun(body) || role === undefined) return handle()
     const owedIn = act.owedMeter && operation.method !== 'GET' ? findHome(act) : undefined
     if (!isWhole && meter === undefined && owedIn === undefined) return handle()
-    const hasDetails = await isFeatureOn(call.cluster, 'staff_jobs')
-    if (!hasDetails && !(isWhole && (role === 'operator' || role === 'seller'))) return handle()
 
-    const readParts = hasDetails ? await meter?.(call, body) : undefined
-    const readOwed =
-      hasDetails && owedIn !== undefined ? await act.owedMeter?.(call, owedIn, audit) : undefined
+    const readParts = await meter?.(call, body)
+    const readOwed = owedIn === undefined ? undefined : await act.owedMeter?.(call, owedIn, audit)
     const answer = await handle()
     if (answer.status >= 300) return answer
     const { isNew, key } = identify(act, answer)
@@ -119,7 +115,7 @@ export class AuditLog {
       for (const part of [addOwed(first, owed, isOverlapped), ...others]) {
         if (!isWhole && part.amounts.length === 0) continue
         const { details, facts } = describe(act, response, part)
-        const note: Note = { type: 'note_act', role, ...facts, ...(hasDetails && details) }
+        const note: Note = { type: 'note_act', role, ...facts, ...details }
         const homeId = note.home ?? admitted.homeId
         const groupId =
           homeId === undefined ? firstGroup(call.cluster) : call.cluster.groupOf(homeId as AuctionId)
@@ -154,7 +150,6 @@ function addOwed(part: ActPart, owed: ActPart['amounts'], isOverlapped: boolean)
 
 interface Description {
   readonly facts: Pick<Note, 'act' | 'actor' | 'object' | 'reason' | 'request'>
-  /** These need the feature `staff_jobs`. */
   readonly details: Pick<Note, 'amounts' | 'fields' | 'home' | 'person'>
 }
 

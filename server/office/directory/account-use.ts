@@ -22,7 +22,6 @@ import {
   type SaleView,
   type Standing,
 } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
 import { actsAs, subjectOf, toTokenSubject } from '../../engine/auth/caller.ts'
@@ -103,7 +102,6 @@ async function readStakes(cluster: Cluster, { hasBid, id }: PersonView): Promise
   if (hasBid) return secrets
   // A background job sets `hasBid`, so it misses the latest bids.
   for await (const auctionId of readRunningBids(cluster, id)) if (belongsTo(id, auctionId)) return secrets
-  if (!(await isFeatureOn(cluster, 'invoices'))) return { ...secrets, hasSecrets: false }
   const person = await resolvePerson(cluster, id)
   const saleIds = (await readJoinedSales(cluster, person)).map((sale) => sale.id)
   const bookIds = new Set([...saleIds, ...(await readBookIdsOf(cluster, person))])
@@ -131,7 +129,6 @@ async function hasSecretsIn(
     const { hasBids } = await cluster.read(reads.linkStakes, { bookId, personIds: [paddle.bidderId] })
     if (hasBids) return true
   }
-  if (!(await isFeatureOn(cluster, 'cards'))) return false
   return (await cluster.read(reads.savedCards, { bookId, payerIds })).length > 0
 }
 
@@ -146,7 +143,6 @@ async function hasMoneyIn(
     accounts.some(({ invoices, lines, purchases }) => invoices.length + lines.length + purchases.length > 0)
   )
     return true
-  if (!(await isFeatureOn(cluster, 'one_account'))) return false
   return (await cluster.read(reads.waitingPledges, { bookId, payerId })).length > 0
 }
 
@@ -167,8 +163,7 @@ export async function listNewPhone(
   phone: string | undefined,
 ): Promise<{ readonly listsPhone?: true }> {
   if (!phone || person.addedBy === undefined || findRehearsalOf(person.id) !== undefined) return {}
-  const mayList = (await isFeatureOn(cluster, 'right_phone')) && !(await isAccountInUse(cluster, person))
-  return mayList ? { listsPhone: true } : {}
+  return (await isAccountInUse(cluster, person)) ? {} : { listsPhone: true }
 }
 
 /**
@@ -300,7 +295,7 @@ export async function isUsedOnlyIn(cluster: Cluster, record: PersonView, saleId:
   const person = await resolvePerson(cluster, record.id)
 
   const homeIds: string[] = (await readJoinedSales(cluster, person)).map(({ id }) => id)
-  if (await isFeatureOn(cluster, 'invoices')) homeIds.push(...(await readBookIdsOf(cluster, person)))
+  homeIds.push(...(await readBookIdsOf(cluster, person)))
   for await (const auctionId of readRunningBids(cluster, record.id)) homeIds.push(findHomeId(auctionId))
   return homeIds.every((homeId) => homeId === saleId || !belongsTo(record.id, homeId))
 }

@@ -4,20 +4,11 @@
  *
  * Source: docs/internals/spec.md WARN1, PERMIT13.
  */
-import { layOutMail } from '../../../lib/mail/layout.ts'
 import type { Mailer } from '../../../lib/mail/mailer.ts'
-import type { Logger } from '../../../lib/runtime/logger.ts'
 import type { ServerId } from '../../../protocol/ids.ts'
-import { type AccountChange, warningWords } from '../../../protocol/office/account-warnings.ts'
+import type { AccountChange } from '../../../protocol/office/account-warnings.ts'
 import { findRehearsalOf } from '../../../protocol/sales/practice.ts'
-import {
-  type Cluster,
-  type Command,
-  type PersonView,
-  type Reply,
-  reads,
-} from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
+import { type Command, type PersonView, type Reply, reads } from '../../../state-cluster/index.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import { owns } from '../../engine/auth/caller.ts'
 import type { ServerConfig } from '../../engine/config.ts'
@@ -29,9 +20,7 @@ type ContactCommand = Extract<Command, { readonly type: 'change_buyer' | 'regist
 export type WarningRequest = NonNullable<ContactCommand['warns']>
 
 interface WarningParts {
-  readonly cluster: Cluster
   readonly config: Pick<ServerConfig, 'serverId'>
-  readonly logger: Logger
   /** Returns `undefined` while no mail server is configured. */
   readonly findMailer: () => Mailer | undefined
   /** Counts a warning to an address that nobody has verified. `topic` names both. */
@@ -77,13 +66,13 @@ export class AccountWarnings {
   }
 
   /** `merge` must pass its argument on to `merge_records`. Rejects with `ClusterError`. */
-  merge<Outcome extends { readonly refusal?: string }>(
+  merge<Outcome>(
     [one, other]: readonly [PersonView, PersonView],
     merge: (warns: WarningRequest | undefined) => Promise<Outcome>,
   ): Promise<Outcome> {
     const people = one.email === other.email ? [] : [one, other]
     const planned = people.map((to) => ({ change: 'merged', to }) as const)
-    return this.#run(planned, merge, ({ refusal }) => refusal === undefined)
+    return merge(this.#requestWarnings(planned))
   }
 
   #propose(call: Call, command: ContactCommand, planned: readonly Planned[]): Promise<Reply> {
@@ -93,51 +82,21 @@ export class AccountWarnings {
     const allowed = planned.filter(
       ({ change, to }) => isTrusted(to) || this.#parts.allowNotice(call, `${change} ${to.email}`),
     )
-    const send = (warns: WarningRequest | undefined): Promise<Reply> =>
-      propose(
-        cluster,
-        firstGroup(cluster),
-        warns ? { ...command, warns: { ...warns, ...(isOwn && { isOwn }) } } : command,
-      )
-    return this.#run(allowed, send, ({ ok }) => ok)
+    const warns = this.#requestWarnings(allowed)
+    return propose(
+      cluster,
+      firstGroup(cluster),
+      warns ? { ...command, warns: { ...warns, ...(isOwn && { isOwn }) } } : command,
+    )
   }
 
-  async #run<Outcome>(
-    planned: readonly Planned[],
-    makeChange: (warns: WarningRequest | undefined) => Promise<Outcome>,
-    hasChanged: (outcome: Outcome) => boolean,
-  ): Promise<Outcome> {
-    const { cluster, config, findMailer } = this.#parts
-    const mailer = findMailer()
+  /** Returns `undefined` if nobody can be warned. */
+  #requestWarnings(planned: readonly Planned[]): WarningRequest | undefined {
+    const { config, findMailer } = this.#parts
     // A practice guest's address is that of a real person, whose account has not changed.
     const due = planned.filter(({ to }) => findRehearsalOf(to.id) === undefined)
-    if (mailer === undefined || due.length === 0) return await makeChange(undefined)
+    if (findMailer() === undefined || due.length === 0) return undefined
 
-    if (await isFeatureOn(cluster, 'delivered_notices'))
-      return await makeChange({
-        serverId: config.serverId as ServerId,
-        changes: due.map(({ change }) => change),
-      })
-
-    const outcome = await makeChange(undefined)
-    if (hasChanged(outcome)) for (const warning of due) this.#sendOnce(mailer, warning)
-    return outcome
-  }
-
-  /** Until the feature `delivered_notices` is on, no record can hold a warning, so it gets one attempt in the background. */
-  #sendOnce(mailer: Mailer, { change, to: { email: to, language = 'en' } }: Planned): void {
-    const { cluster, logger } = this.#parts
-    if (to === undefined) return
-    mailer
-      .sendInTurn('billing', async () => {
-        const { settings } = await cluster.read(reads.house, { groupId: firstGroup(cluster) })
-        const { organisationName: organisation } = settings
-        return {
-          ...layOutMail({ language, organisation, ...warningWords[change][language] }),
-          to,
-          fromName: organisation,
-        }
-      })
-      .catch((error: Error) => logger.warn('address_notice_not_sent', { reason: error.message }))
+    return { serverId: config.serverId as ServerId, changes: due.map(({ change }) => change) }
   }
 }

@@ -7,7 +7,6 @@
 
 import type { GroupId, SubjectId } from '../../../protocol/ids.ts'
 import { type Cluster, type Consignor, type Reply, reads } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import { propose } from '../../engine/http/call-parts.ts'
 import type { ResolvedPerson } from './resolved-person.ts'
@@ -70,7 +69,6 @@ export async function saveConsignor(cluster: Cluster, consignor: Consignor): Pro
 
 /** Removes the names and the code of a person who is being erased. Their statements keep their amounts. */
 export async function forgetConsignor(cluster: Cluster, person: ResolvedPerson): Promise<void> {
-  if (!(await isFeatureOn(cluster, 'invoices'))) return
   for (const id of person.ids) await forgetEntry(cluster, id)
 }
 

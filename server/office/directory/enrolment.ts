@@ -19,7 +19,6 @@ import {
 } from '../../../protocol/office/same-guest.ts'
 import { findPracticeSale, formatPracticeGuestId } from '../../../protocol/sales/practice.ts'
 import { type Cluster, type Reply, reads } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import type { Tokens } from '../../engine/auth/auth.ts'
 import { actsAs, subjectOf } from '../../engine/auth/caller.ts'
@@ -68,7 +67,6 @@ export class Enrolment {
 
   static async open(context: EnrolmentContext, directory: Directory): Promise<Enrolment> {
     const { caller, cluster, isOperator, sale } = directory
-    if (!(await isFeatureOn(cluster, 'own_records'))) return new Enrolment(context, directory, {})
     const isStaff =
       isOperator || (await cluster.read(reads.invitedStaff, {})).some(({ id }) => actsAs(caller, id))
     return new Enrolment(context, directory, {
@@ -136,15 +134,14 @@ export class Enrolment {
     },
   ): Promise<GuestResult[]> {
     const directory = this.#directory
-    const isEnabled = await isFeatureOn(directory.cluster, 'working_lists')
     // Release 0.4.0 derived ids from the words of a name in any order.
     const idsOf = (guest: Guest, mark?: string): SubjectId[] => [
       ...this.#idsOf(guest, mark),
       ...(guest.namesake || mark !== undefined ? [] : this.#idsOf(guest, undefined, nameKey(guest.name))),
     ]
-    const steps = await planImport(directory, guests, idsOf, options.update && isEnabled, options.marks)
+    const steps = await planImport(directory, guests, idsOf, options.update, options.marks)
     const limit = pLimit(importConcurrency)
-    await limit.map(steps, (step) => planUpdate(directory, step, { ...options, isEnabled }))
+    await limit.map(steps, (step) => planUpdate(directory, step, options))
     if (!options.dryRun) {
       await this.#carryOut(steps)
       await limit.map(steps, (step) => this.#saveDetails(step, options.saveChange))

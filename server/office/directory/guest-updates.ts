@@ -26,8 +26,6 @@ export type RefuseEdit = (
 export interface UpdateOptions {
   readonly update: boolean
   readonly refuseEdit: RefuseEdit
-  /** Whether the feature `working_lists` is on. */
-  readonly isEnabled: boolean
 }
 
 export type ChangeBuyer = Extract<Command, { readonly type: 'change_buyer' }>
@@ -131,10 +129,6 @@ export async function planUpdate(directory: Directory, step: Step, options: Upda
   const seat = listChanges(seatFields, directory.findSeat(person?.seats), guest)
   const all = [...contact, ...seat]
   if (all.length === 0 || step.outcome === 'refused') return
-  if (!options.isEnabled) {
-    details.push(`not saved until the operator finishes the upgrade: ${listFields(all)}`)
-    return
-  }
   const changes = outcome === 'unchanged' ? all : contact
   step.saved = all.filter((change) => options.update || !changes.includes(change)).map(({ field }) => field)
   if (changes.length === 0) return

@@ -18,7 +18,6 @@ import {
   orderedNameKey,
 } from '../../../protocol/office/same-guest.ts'
 import { limits, reads } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import type { Directory, Person, Roster } from './directory.ts'
 
 /** Reads or commands that one import has in flight, so that it leaves room for bids. */
@@ -68,7 +67,7 @@ export async function planImport(
   mayRename: boolean,
   marks: readonly string[] = [],
 ): Promise<readonly Step[]> {
-  const steps = checkBatch(guests, await isFeatureOn(directory.cluster, 'one_account'))
+  const steps = checkBatch(guests)
   for (const [at, step] of steps.entries()) step.mark = marks[at]
   const open = steps.filter(isOpen)
   const limit = pLimit(importConcurrency)
@@ -101,7 +100,7 @@ export async function planImport(
 }
 
 /** Refuses invalid guests, and finds the ones that repeat an earlier guest or share an address with one. */
-function checkBatch(guests: readonly Guest[], canShareAddresses: boolean): readonly Step[] {
+function checkBatch(guests: readonly Guest[]): readonly Step[] {
   const steps: Step[] = []
   const earlier: { step: Step; key: string; guest: Guest }[] = []
   for (const given of guests) {
@@ -112,7 +111,7 @@ function checkBatch(guests: readonly Guest[], canShareAddresses: boolean): reado
     }
     const { guest } = checked
     if (given.sharesPaddle !== undefined) guest.sharesPaddle = given.sharesPaddle
-    if (given.sharesAddress && canShareAddresses) guest.sharesAddress = true
+    if (given.sharesAddress) guest.sharesAddress = true
     const key = orderedNameKey(guest.name)
     const namesakes = earlier.filter((one) => one.key === key)
     const repeats = given.namesake
@@ -301,7 +300,6 @@ export const needsApproval = ({ sale }: Directory, { person }: Step): boolean =>
 async function planPaddles(directory: Directory, { paddles }: Roster, steps: readonly Step[]): Promise<void> {
   const blocked = await directory.findBlocked(steps.flatMap(({ person }) => person?.id ?? []))
   const numbers = new Set<number | undefined>([...paddles.values()].map(({ paddle }) => paddle))
-  const canLink = await isFeatureOn(directory.cluster, 'one_account')
   const listed = new Set(
     steps.flatMap(({ guest, person }) =>
       person && paddles.get(person.id)?.paddle === guest.paddle ? [guest.paddle] : [],
@@ -322,7 +320,7 @@ async function planPaddles(directory: Directory, { paddles }: Roster, steps: rea
       refuseStep(step, 'the seller of a sale cannot have a paddle in it')
     else if (
       numbers.has(guest.paddle) &&
-      !(canLink && (guest.sharesPaddle ?? listed.has(guest.paddle)) && !needsApproval(directory, step))
+      !((guest.sharesPaddle ?? listed.has(guest.paddle)) && !needsApproval(directory, step))
     )
       refuseStep(step, `paddle ${guest.paddle} belongs to someone else in this sale`)
     else if (free <= 0) refuseStep(step, `a sale can have at most ${limits.paddlesPerSaleMax} paddles`)

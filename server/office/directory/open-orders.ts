@@ -2,14 +2,11 @@
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { belongsTo } from '../../../protocol/sales/practice.ts'
 import { type Cluster, reads } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { readBookRecords } from './account-use.ts'
 import { resolvePerson } from './resolved-person.ts'
 
 /** Whether the person has a purchase that is neither collected, delivered nor credited. Rejects with `ClusterError`. */
 export async function hasOpenOrder(cluster: Cluster, id: SubjectId): Promise<boolean> {
-  if (!(await isFeatureOn(cluster, 'invoices'))) return false
-
   for (const { bookId, personId } of await readBookRecords(cluster, await resolvePerson(cluster, id))) {
     if (!belongsTo(id, bookId)) continue
     const accounts = await cluster.read(reads.payerAccounts, { bookId, payerIds: [personId] })

@@ -19,7 +19,6 @@ import type {
 import { checkGuest } from '../../../protocol/office/same-guest.ts'
 import { normalisePhone } from '../../../protocol/values/contact.ts'
 import { reads, type SaleView } from '../../../state-cluster/index.ts'
-import { isFeatureOn, isPeopleOn, peopleOffAnswer } from '../../engine/access/features.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import type { ClientLimits } from '../../engine/auth/client-limits.ts'
 import { jsonAnswer, problemAnswer, rateAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
@@ -98,7 +97,7 @@ async function addTextObstacle({ countries }: TextAccount, person: ListedPerson)
 }
 
 async function addArrivals({ cluster, sale }: Directory, people: PersonBody[]): Promise<ListedPerson[]> {
-  if (sale === undefined || !(await isFeatureOn(cluster, 'one_account'))) return people
+  if (sale === undefined) return people
   const arrivals = await cluster.read(reads.arrivals, { bookId: sale.id })
   const times = new Map(arrivals.map(({ atMs, guestId }) => [guestId, atMs]))
   const replaced = new Set(arrivals.map(({ insteadOf }) => insteadOf))
@@ -112,7 +111,6 @@ async function addArrivals({ cluster, sale }: Directory, people: PersonBody[]): 
 
 async function withDirectory(call: Call, sale: SaleView | undefined, use: UseDirectory): Promise<HttpAnswer> {
   const { cluster } = call
-  if (!(await isPeopleOn(cluster))) return peopleOffAnswer()
   return use(new Directory(cluster, identityOf(call), sale))
 }
 

@@ -17,7 +17,6 @@ import {
 } from '../../../protocol/office/same-guest.ts'
 import { findRehearsalOf } from '../../../protocol/sales/practice.ts'
 import { type Cluster, type PersonView, reads } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
 import { type Directory, type Entry, entriesPerRead, type Person, type Roster } from './directory.ts'
 
@@ -48,7 +47,7 @@ export function parseQuery(given: string): Query {
 /** Like `parseQuery`, but a number that a person had before a link or a merge stands for their present one. */
 export async function readQuery(cluster: Cluster, bookId: string, given: string): Promise<Query> {
   const query = parseQuery(given)
-  if (query.paddle === undefined || !(await isFeatureOn(cluster, 'one_account'))) return query
+  if (query.paddle === undefined) return query
   const holder = await cluster.read(reads.paddleHolder, { bookId, number: query.paddle })
   return { ...query, paddle: holder?.paddle ?? query.paddle }
 }

@@ -3,7 +3,6 @@
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { platformId, vouchedOrigin } from '../../../protocol/office/billing/marketplace-terms.ts'
 import { type Cluster, type Consignor, reads } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { readHouseIds } from '../../engine/access/house-ids.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import type { KnownStandings, Standing, Standings } from '../../engine/auth/standings.ts'
@@ -27,9 +26,8 @@ export async function readStanding(cluster: Reader, sellerId: SubjectId): Promis
   const own = entries.find(({ id }) => id === sellerId)
   if (own !== undefined) return toStanding(own)
 
-  // Without the feature, nothing tells an operator's id from that of a stranger who listed before the fee.
   const hasFee = entries.length > 0
-  if (!hasFee || !(await isFeatureOn(cluster, 'independent_sellers'))) return 'house'
+  if (!hasFee) return 'house'
   return (await readOwnIds(cluster)).has(sellerId) ? 'house' : 'independent'
 }
 

@@ -6,7 +6,6 @@
  */
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { type Cluster, type PersonView, reads } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 
 /** The ids of the records that an independent seller entered, and that nobody has claimed. */
 export async function findSellersEntries(
@@ -16,7 +15,7 @@ export async function findSellersEntries(
   const entered = people.filter(
     ({ addedBy, emailStatus }) => addedBy !== undefined && emailStatus !== 'verified',
   )
-  if (entered.length === 0 || !(await isFeatureOn(cluster, 'invoices'))) return new Set()
+  if (entered.length === 0) return new Set()
   // Older records have no mark, but the register knows the sellers of a marketplace.
   const ids = [...new Set(entered.flatMap(({ addedBy }) => addedBy ?? []))]
   const sellers = (await cluster.read(reads.consignors, { ids })).filter(({ inMarketplace }) => inMarketplace)

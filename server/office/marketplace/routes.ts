@@ -16,7 +16,6 @@ import { platformId, siteWebhooksMax } from '../../../protocol/office/billing/ma
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import { type Place, writeCursor } from '../../../protocol/socket/streams.ts'
 import { type Cluster, type Consignor, type Reply, reads } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { findStanding, may } from '../../engine/access/policy.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
@@ -60,13 +59,7 @@ const describeWebhook = ({ failures, id, kinds, lastError, url }: SiteWebhook): 
   ...(lastError && { lastError }),
 })
 
-const featureOff = (feature = 'customer_accounts'): HttpAnswer =>
-  problemAnswer('not_found', {
-    detail: `this needs the feature "${feature}": the operator switches it on with \`martillo house configure --upgrade\``,
-  })
-
-async function change({ cluster }: Call, save: () => Promise<Reply>, body: object): Promise<HttpAnswer> {
-  if (!(await isFeatureOn(cluster, 'customer_accounts'))) return featureOff()
+async function change(save: () => Promise<Reply>, body: object): Promise<HttpAnswer> {
   const reply = await save()
   return reply.ok ? jsonAnswer(200, body) : rejectionAnswer(reply)
 }
@@ -76,11 +69,10 @@ export function marketplaceHandlers(context: Context) {
     jsonAnswer(200, { webhooks: (await readSiteWebhooks(cluster)).map(describeWebhook) })
   return {
     showPlatformFee: async ({ cluster }) => jsonAnswer(200, { fee: await readFee(cluster) }),
-    setPlatformFee: (call, { fee }) => change(call, () => saveFee(call.cluster, fee), { fee }),
+    setPlatformFee: (call, { fee }) => change(() => saveFee(call.cluster, fee), { fee }),
     listSellers,
     async saveSeller({ cluster }, { subject: id, ...changes }) {
       if (id === platformId) return invalid('this subject is reserved')
-      if (!(await isFeatureOn(cluster, 'customer_accounts'))) return featureOff()
       const reply = await saveSeller(cluster, id, changes)
       if (!reply.ok) return rejectionAnswer(reply)
       const [saved] = (await readConsignors(cluster, [id])).map(describeSeller)
@@ -191,8 +183,6 @@ async function addWebhook(
   wanted: HttpBodyOf<'addSiteWebhook'>,
 ): Promise<HttpAnswer> {
   const { cluster } = call
-  if (!(await isFeatureOn(cluster, 'customer_accounts'))) return featureOff()
-  if (wanted.kinds && !(await isFeatureOn(cluster, 'site_users'))) return featureOff('site_users')
   if (sitePoster === undefined) return problemAnswer('not_found', { detail: 'this server sends no webhooks' })
   const fault = sitePoster.findFault(wanted.url)
   if (fault !== undefined) return invalid(`url cannot be used: ${fault}`)

@@ -2,23 +2,17 @@
 import { sum } from 'es-toolkit'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { type Cluster, reads } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { findStanding } from '../../engine/access/policy.ts'
 import type { Policy, Verdict } from '../../engine/access/rules.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
 import { problemAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
-import { readAllSales } from '../directory/all-sales.ts'
 
 /** Drafts and practice sales count too. A group holds fifty times as many. */
 export const salesPerSellerMax = 200
 
 async function countSales(cluster: Cluster, sellerId: SubjectId): Promise<number> {
-  // Fallback for release 0.11.0, whose state nodes lack the read.
-  if (!(await isFeatureOn(cluster, 'independent_sellers')))
-    return (await readAllSales(cluster)).filter((sale) => sale.sellerId === sellerId).length
-
   return sum(
     await Promise.all(
       cluster.groups.map((groupId) => cluster.read(reads.salesOfSeller, { groupId, sellerId })),

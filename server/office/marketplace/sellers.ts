@@ -4,7 +4,6 @@ import type { SubjectId } from '../../../protocol/ids.ts'
 import type { Commission } from '../../../protocol/office/billing/consignors.ts'
 import { platformId, vouchedOrigin } from '../../../protocol/office/billing/marketplace-terms.ts'
 import { type Cluster, type Reply, reads } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { hasRole } from '../../engine/auth/auth.ts'
 import { actsAs, subjectOf } from '../../engine/auth/caller.ts'
 import { rejectionAnswer } from '../../engine/http/answers.ts'
@@ -17,7 +16,6 @@ import { isVouched } from '../directory/seller-standings.ts'
 const blank = { ownerId: platformId, origin: platformId, names: [], terms: { bands: [] } }
 
 export async function readFee(cluster: Cluster): Promise<Commission | null> {
-  if (!(await isFeatureOn(cluster, 'customer_accounts'))) return null
   const [platform] = await readConsignors(cluster, [platformId])
   return platform?.inMarketplace ? platform.terms : null
 }

@@ -15,7 +15,6 @@ import {
 } from '../../../protocol/office/billing/marketplace.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { type Cluster, type Command, reads } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import type { Issuer } from '../billing/issue-invoices.ts'
 import { nameEvent, readMoneyPage, restoreUserIds } from './money-events.ts'
 
@@ -28,8 +27,8 @@ export interface SitePage {
   readonly isEnd: boolean
 }
 
-export const readSiteWebhooks = async (cluster: Cluster): Promise<readonly SiteWebhook[]> =>
-  (await isFeatureOn(cluster, 'customer_accounts')) ? cluster.read(reads.siteWebhooks, {}) : []
+export const readSiteWebhooks = (cluster: Cluster): Promise<readonly SiteWebhook[]> =>
+  cluster.read(reads.siteWebhooks, {})
 
 /** A webhook that names no kinds gets the events of money. */
 const listKinds = ({ kinds }: SiteWebhook): readonly string[] => kinds ?? moneyEventKinds
@@ -42,8 +41,6 @@ const listLotKinds = (webhooks: readonly SiteWebhook[]): LotEvent['kind'][] =>
  * that the later of two concurrent calls notices any difference. Rejects with `ClusterError`.
  */
 export async function alignLotFeeds(cluster: Cluster): Promise<void> {
-  if (!(await isFeatureOn(cluster, 'site_users'))) return
-
   for (const groupId of cluster.groups) {
     for (;;) {
       const kinds = listLotKinds(await readSiteWebhooks(cluster))

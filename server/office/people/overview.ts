@@ -10,7 +10,6 @@ import type { DoorGuestBody } from '../../../protocol/office/door.ts'
 import type { PersonInSale, PersonOverviewBody } from '../../../protocol/office/person-overview.ts'
 import type { PaddleBody } from '../../../protocol/sales/sale-answers.ts'
 import { type PaddleView, reads, type SaleView } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { isStaff, may } from '../../engine/access/policy.ts'
 import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
@@ -66,7 +65,6 @@ async function choosePlace(
 /** Finds the person as the door lists them. */
 async function findAtDoor(call: Call, place: Place | undefined): Promise<DoorGuestBody | undefined> {
   if (place?.paddle === undefined || !may(call.identity, 'paddles.read', place.sale)) return undefined
-  if (!(await isFeatureOn(call.cluster, 'one_account'))) return undefined
   return await findGuest(call, place.sale, place.paddle.bidderId)
 }
 
@@ -108,8 +106,6 @@ async function describePaddle(
 
 async function listPayers({ cluster, identity }: Call, sale: SaleView, id: SubjectId): Promise<SubjectId[]> {
   if (!may(identity, 'money.read', sale) || sale.stage === 'draft') return []
-  if (!(await isFeatureOn(cluster, 'invoices'))) return []
-  if (!(await isFeatureOn(cluster, 'one_account'))) return [id]
   return [...(await cluster.read(reads.billedPayers, { bookId: sale.id, personIds: [id] }))]
 }
 
@@ -155,8 +151,7 @@ async function showPerson(orders: Orders, call: Call<HttpQueryOf<'personOverview
   const record = atDoor ?? (await findInDirectory(call, id, place))
 
   // A consignor, or the winner of a standalone auction, may be known to the caller only from the books.
-  const isInBooks = record === undefined && (await isFeatureOn(cluster, 'customer_accounts'))
-  const customer = isInBooks ? await findCustomer(call) : undefined
+  const customer = record === undefined ? await findCustomer(call) : undefined
   if (record === undefined && customer === undefined && places.length === 0) return noSuchPerson()
 
   const sale = place && (await describePlace(orders, call, place, atDoor !== undefined))

@@ -8,7 +8,6 @@ import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import { isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
 import { belongsTo, findRehearsalOf } from '../../../protocol/sales/practice.ts'
 import { type Cluster, type PersonView, reads, type SaleView } from '../../../state-cluster/index.ts'
-import { isFeatureOn, isPeopleOn, peopleOffAnswer } from '../../engine/access/features.ts'
 import { idOf } from '../../engine/access/guards.ts'
 import { may } from '../../engine/access/policy.ts'
 import { type Policy, refuseRole, refuseStaff, type Verdict } from '../../engine/access/rules.ts'
@@ -22,7 +21,6 @@ import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { isUsedElsewhere, mayHandOver, needsOperator, readJoinedSales } from '../directory/account-use.ts'
 import { maySeePerson } from '../directory/person-access.ts'
 import { resolvePerson } from '../directory/resolved-person.ts'
-import { readPerson } from './buyers/buyer-contact.ts'
 import { isOtherName, refuseLinkWebhook } from './record-policy.ts'
 
 type Changes = HttpBodyOf<'changeBuyer'>
@@ -72,7 +70,7 @@ export async function refuseProfile(call: Call): Promise<Verdict> {
   if (findRelation(call) !== 'seller') return undefined
   const seller = identityOf(call)
   const buyerId = idOf(call) as SubjectId
-  const person = isId(buyerId) ? await readPerson(call.cluster, buyerId) : undefined
+  const person = isId(buyerId) ? await call.cluster.read(reads.person, { buyerId }) : undefined
   if (person && (actsAs(seller, person.addedBy) || (await maySeePerson(call.cluster, seller, buyerId))))
     return undefined
   return refuseRole(
@@ -107,7 +105,6 @@ const outsideAnswer = (): HttpAnswer => refuseRole('this account signs in at its
 async function refuseBuyerLink(call: Call): Promise<Verdict> {
   const buyerId = idOf(call) as SubjectId
   const { cluster } = call
-  if (!(await isPeopleOn(cluster))) return peopleOffAnswer()
   const unknown = problemAnswer('not_found', { detail: 'there is no such person in your sales' })
   if (!isId(buyerId) || (await cluster.read(reads.buyer, { buyerId })) === undefined) return unknown
   const caller = identityOf(call)
@@ -125,7 +122,6 @@ export async function chooseLinkSale(
   holder: SubjectId,
   saleId: SaleId | undefined,
 ): Promise<{ readonly saleId?: SaleId } | HttpAnswer> {
-  if (!(await isFeatureOn(cluster, 'staff_jobs'))) return {}
   if (saleId !== undefined && !belongsTo(holder, saleId))
     return refuseRole('a practice sale signs in only its own guests, and they work in no other sale')
   if (may(identity, 'people.manage')) {
@@ -143,6 +139,5 @@ export async function chooseLinkSale(
 }
 
 async function hasArrived(cluster: Cluster, bookId: SaleId, holder: SubjectId): Promise<boolean> {
-  if (!(await isFeatureOn(cluster, 'one_account'))) return false
   return (await cluster.read(reads.arrivals, { bookId })).some(({ guestId }) => guestId === holder)
 }

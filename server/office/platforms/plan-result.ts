@@ -15,7 +15,6 @@ import { areNamesakesOnePerson, checkGuest, orderedNameKey } from '../../../prot
 import { isSameTitle } from '../../../protocol/office/same-title.ts'
 import { lotIdOf } from '../../../protocol/sales/lots.ts'
 import { type Cluster, reads } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 
 export const refuseRow = (detail: string): ResultOutcome => ({ outcome: 'refused', detail })
 
@@ -99,14 +98,11 @@ export async function planResult(
   const found = await readLot(cluster, saleId, row)
   if (found === undefined) return refuseRow(`the sale has no published lot ${lot}`)
   const { auction, compared, isWinHeld, live, multiplier, purchases, recorded, staffTerms } = found
-  const needsUpgrade = hammerPrice % multiplier !== 0 && !(await isFeatureOn(cluster, 'lot_totals'))
   const refusal =
     (auction.status === 'cancelled' && 'the lot was withdrawn') ||
     (auction.format !== 'english' && 'only the result of an ascending auction can be imported') ||
     (results.filter((other) => other.lot === lot).length > 1 && 'the lot is listed twice') ||
     (hammerPrice === 0 && 'the hammer price must be more than zero') ||
-    (needsUpgrade &&
-      `a total that ${multiplier} units do not divide needs the feature lot_totals: finish the upgrade`) ||
     (buyer.outcome === 'refused' && (buyer.detail ?? 'the buyer cannot be added'))
   if (refusal) return { ...compared, ...refuseRow(refusal) }
 

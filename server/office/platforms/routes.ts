@@ -17,9 +17,8 @@ import type {
 } from '../../../protocol/office/platform-results.ts'
 import { lotIdOf } from '../../../protocol/sales/lots.ts'
 import { type Command, reads } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
-import { type Explained, jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
+import { type Explained, jsonAnswer } from '../../engine/http/answers.ts'
 import { actorOf, identityOf, propose } from '../../engine/http/call-parts.ts'
 import { newRequestId } from '../../engine/http/derived-ids.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
@@ -43,9 +42,6 @@ export function platformHandlers(context: PlatformContext, refuseEdit: RefuseEdi
       const { cluster } = call
       const { dryRun = false } = body
       const { rows, unclear } = completeBuyers(body.results)
-      const feature = body.holdsMail ? 'outside_checks' : 'customer_accounts'
-      if (!(await isFeatureOn(cluster, feature)))
-        return problemAnswer('not_found', { detail: `the feature ${feature} is off: finish the upgrade` })
       const limited = dryRun ? undefined : limitRegistration(context, call)
       if (limited !== undefined) return limited
 

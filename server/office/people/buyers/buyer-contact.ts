@@ -1,21 +1,14 @@
 /** The rules about contact details that registration and later changes share. */
 
 import type { BuyerProfileBody } from '../../../../protocol/http/page-answers.ts'
-import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { ContactField } from '../../../../protocol/office/organisation.ts'
 import { type Cluster, type PersonView, reads } from '../../../../state-cluster/index.ts'
-import { isPeopleOn } from '../../../engine/access/features.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import { type Identity, isBuyerSession, isEndedSession } from '../../../engine/auth/auth.ts'
 import { actsAs } from '../../../engine/auth/caller.ts'
 import { invalid } from '../../../engine/http/call-parts.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { describeTexts } from '../../directory/text-details.ts'
-
-/** `undefined` also while the feature is off, when the state nodes may be too old for this read. */
-export async function readPerson(cluster: Cluster, buyerId: SubjectId): Promise<PersonView | undefined> {
-  return (await isPeopleOn(cluster)) ? await cluster.read(reads.person, { buyerId }) : undefined
-}
 
 export function describeContact(person: PersonView | undefined): Partial<BuyerProfileBody> {
   if (person === undefined) return {}

@@ -10,13 +10,12 @@ import type { EndpointBody, EndpointsBody } from '../../../../protocol/http/http
 import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import { isId, type SubjectId } from '../../../../protocol/ids.ts'
 import { type BuyerView, type Cluster, type Command, reads } from '../../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../../engine/access/features.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
 import { propose } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
 import { type Notifications, refuseUnlistedPush } from '../../../engine/jobs/notification-routes.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
-import { guardByToken, readPerson } from './buyer-contact.ts'
+import { guardByToken } from './buyer-contact.ts'
 
 interface EndpointContext {
   readonly cluster: Cluster
@@ -59,7 +58,7 @@ async function withBuyer(
 }
 
 async function guard(call: Call, buyerId: SubjectId): Promise<ReturnType<typeof guardByToken>> {
-  return guardByToken(call.identity, await readPerson(call.cluster, buyerId))
+  return guardByToken(call.identity, await call.cluster.read(reads.person, { buyerId }))
 }
 
 /** Proposes a command. Returns the error response if it is rejected, and otherwise `undefined`. */
@@ -89,7 +88,7 @@ async function setEndpoint(
     endpointId,
     ...terms,
     formerForMs: 0,
-    ...((await isFeatureOn(call.cluster, 'right_phone')) && origin),
+    ...origin,
     ...(await guard(call, buyerId)),
   })
   if (refused !== undefined) return refused

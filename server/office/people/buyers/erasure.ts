@@ -12,12 +12,10 @@ import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
 import {
   type Cluster,
   ClusterError,
-  featureNumberOf,
   type PersonView,
   type Reply,
   reads,
 } from '../../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../../engine/access/features.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import type { Call } from '../../../engine/http/route.ts'
 import { endLinks } from '../../billing/paddle-links.ts'
@@ -33,7 +31,6 @@ const buyersPerRead = 100
 
 /** Stops a person from bidding in every group, or lets them bid again. Rejects with `ClusterError`. */
 export async function noteErased(cluster: Cluster, personId: SubjectId, isErased: boolean): Promise<void> {
-  if (!(await isFeatureOn(cluster, 'one_account'))) return
   for (const buyerId of (await resolvePerson(cluster, personId)).ids)
     for (const groupId of cluster.groups)
       if (isErased || (await cluster.read(reads.isErased, { groupId, buyerId })))
@@ -45,8 +42,7 @@ type ErasureContext = Pick<DebtSources, 'orderDesk'> & Parameters<typeof endLink
 /** Ends the person's links, and removes them from other guests' records and from practice sales. */
 async function eraseTraces(context: ErasureContext, call: Call, person: PersonView): Promise<void> {
   const { cluster } = call
-  const hasCopies = await isFeatureOn(cluster, 'own_records')
-  const copyIds = hasCopies ? await cluster.read(reads.practiceCopies, { personId: person.id }) : []
+  const copyIds = await cluster.read(reads.practiceCopies, { personId: person.id })
   for (const id of [person.id, ...copyIds]) {
     const resolved = await resolvePerson(cluster, id)
     await endLinks(context, call, resolved)
@@ -55,7 +51,7 @@ async function eraseTraces(context: ErasureContext, call: Call, person: PersonVi
       for (const sale of await readJoinedSales(cluster, resolved))
         await eraseMentions(cluster, { ...person, id }, sale.id)
     const saleId = findRehearsalOf(id)
-    if (saleId === undefined || !hasCopies) continue
+    if (saleId === undefined) continue
     await noteErased(cluster, id, true)
     for (const groupId of cluster.groups.toReversed())
       await cluster.propose(groupId, { type: 'discard_guests', saleId, guestId: id })
@@ -72,19 +68,16 @@ export async function erasePerson(
   const { cluster } = call
   const sources = { cluster, orderDesk: context.orderDesk }
   const groupId = firstGroup(cluster)
-  const { features } = await cluster.read(reads.house, { groupId })
-  const canRetain = features.includes(featureNumberOf('people') ?? 0)
   // This comes first, so that no bid can arrive after the debts were counted.
   if ((await cluster.read(reads.buyer, { buyerId })) !== undefined) await noteErased(cluster, buyerId, true)
-  const person = canRetain ? await cluster.read(reads.person, { buyerId }) : undefined
+  const person = await cluster.read(reads.person, { buyerId })
   if (person !== undefined) await eraseTraces(context, call, person)
-  const debts = canRetain ? await findDebts(sources, erased) : undefined
-  const retains = debts?.mayOwe === true
+  const debts = await findDebts(sources, erased)
+  const retains = debts.mayOwe
   // Staff can read a consignor's name, so it must not depend on `mayOwe`.
-  if (debts === undefined || !hasUnpaid(debts)) await forgetConsignor(cluster, erased)
-  if (features.includes(featureNumberOf('cards') ?? 0))
-    for (const [saleId] of await readCardsOf(cluster, erased))
-      for (const id of erased.ids) await saveCard(cluster, saleId, id, undefined)
+  if (!hasUnpaid(debts)) await forgetConsignor(cluster, erased)
+  for (const [saleId] of await readCardsOf(cluster, erased))
+    for (const id of erased.ids) await saveCard(cluster, saleId, id, undefined)
   return cluster.propose(groupId, { type: 'remove_buyer', buyerId, ...(retains && { retainsDetails: true }) })
 }
 

@@ -8,7 +8,7 @@ import { propose } from '../../../engine/http/call-parts.ts'
 
 const matchesShown = 20
 
-/** Needs the feature `interest_notices`. The only refusal is for a buyer who was removed meanwhile, and who gets no notice. */
+/** The only refusal is for a buyer who was removed meanwhile, and who gets no notice. */
 export async function setInterestNotices(cluster: Cluster, buyerId: SubjectId, isOn: boolean): Promise<void> {
   await propose(cluster, firstGroup(cluster), { type: 'set_interest_notices', buyerId, isOn })
 }

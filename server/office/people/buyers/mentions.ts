@@ -14,7 +14,6 @@ import {
   type PersonView,
   reads,
 } from '../../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../../engine/access/features.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import { readPeople } from '../../directory/contacts.ts'
 import { entriesPerRead } from '../../directory/directory.ts'
@@ -52,7 +51,6 @@ function planChange(erased: PersonView, name: RegExp, guest: PersonView, saleId:
 
 /** Idempotent. Rejects with `ClusterError`. */
 export async function eraseMentions(cluster: Cluster, erased: PersonView, saleId: SaleId): Promise<void> {
-  if (!(await isFeatureOn(cluster, 'working_lists'))) return
   const name = matchName(erased.name)
   for (let after: number | undefined = 0; after !== undefined; ) {
     const paddles: readonly PaddleView[] =

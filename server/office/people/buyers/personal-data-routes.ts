@@ -17,7 +17,6 @@ import {
   reads,
   type SaleView,
 } from '../../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../../engine/access/features.ts'
 import { theServer } from '../../../engine/access/policy.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import { owns } from '../../../engine/auth/caller.ts'
@@ -149,7 +148,6 @@ async function readWarnings(
   buyerId: SubjectId,
   isOwnExport: boolean,
 ): Promise<NonNullable<BuyerExportBody['warnings']>> {
-  if (!(await isFeatureOn(cluster, 'delivered_notices'))) return []
   const warnings = await cluster.read(reads.warnings, { buyerId })
   return warnings.map(({ atMs: at, change, email, isOwn }) => ({
     change,

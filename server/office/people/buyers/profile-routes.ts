@@ -6,12 +6,6 @@ import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import type { BuyerProfileBody } from '../../../../protocol/http/page-answers.ts'
 import { isId, type SubjectId } from '../../../../protocol/ids.ts'
 import { type Cluster, type PersonView, reads } from '../../../../state-cluster/index.ts'
-import {
-  featureOffAnswer,
-  isFeatureOn,
-  isPeopleOn,
-  peopleOffAnswer,
-} from '../../../engine/access/features.ts'
 import { revokedAnswer } from '../../../engine/access/revoked.ts'
 import { isEndedSession } from '../../../engine/auth/auth.ts'
 import { subjectOf } from '../../../engine/auth/caller.ts'
@@ -26,7 +20,7 @@ import type { Texts } from '../../texts/texts.ts'
 import { findRelation, refuseProfile } from '../policy.ts'
 import { refuseRecordChange } from '../record-policy.ts'
 import type { EmailSignIn } from '../sign-in/email-sign-in.ts'
-import { describeContact, guardByToken, readPerson, refuseMissingContact } from './buyer-contact.ts'
+import { describeContact, guardByToken, refuseMissingContact } from './buyer-contact.ts'
 import { readMatches, setInterestNotices } from './interests.ts'
 
 interface ProfileContext {
@@ -61,7 +55,7 @@ async function showBuyer(call: Call, withMatches = false): Promise<HttpAnswer> {
   const seesOwn = findRelation(call) !== 'seller'
   const own = seesOwn && { interests, ...(endpoint !== undefined && { endpoint }) }
   const matches = seesOwn && withMatches && (await readMatches(call.cluster, id))
-  const contact = describeContact(await readPerson(call.cluster, buyerId))
+  const contact = describeContact(await call.cluster.read(reads.person, { buyerId }))
   return jsonAnswer(200, {
     id,
     name,
@@ -77,9 +71,6 @@ async function changeBuyer(
   call: Call,
   changes: Changes,
 ): Promise<HttpAnswer> {
-  if (!(await isPeopleOn(call.cluster))) return peopleOffAnswer()
-  if (changes.interestNotices !== undefined && !(await isFeatureOn(call.cluster, 'interest_notices')))
-    return featureOffAnswer('interest_notices')
   // A change to a consignor comes here too, without the rules of this operation.
   const hidden = await refuseProfile(call)
   if (hidden !== undefined) return hidden
@@ -110,7 +101,7 @@ async function changeBuyer(
   })
   if (!reply.ok) return rejectionAnswer(reply)
   if (interestNotices !== undefined) await setInterestNotices(cluster, buyerId, interestNotices)
-  const changed = await readPerson(call.cluster, buyerId)
+  const changed = await call.cluster.read(reads.person, { buyerId })
   if (changed?.tokensValidAfterMs !== person.tokensValidAfterMs) await revoked()
   if (access === 'self') emailSignIn.confirmNewAddress(call, person, changed)
   return (await saveConsent(call, consent)) ?? (await showBuyer(call))

@@ -9,7 +9,6 @@ import type { BuyerRegisteredBody } from '../../../../protocol/http/http-answers
 import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import { isId, type ServerId } from '../../../../protocol/ids.ts'
 import { type Cluster, type RevokedTokens, reads } from '../../../../state-cluster/index.ts'
-import { isFeatureOn, isPeopleOn } from '../../../engine/access/features.ts'
 import { may } from '../../../engine/access/policy.ts'
 import { firstGroup, isRevoked, readRevoked, revokedAnswer } from '../../../engine/access/revoked.ts'
 import { hasRole, type Identity, isEndedSession, type Tokens } from '../../../engine/auth/auth.ts'
@@ -18,12 +17,7 @@ import type { ClientLimits } from '../../../engine/auth/client-limits.ts'
 import { isOutside } from '../../../engine/auth/outside.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
 import type { Engine } from '../../../engine/feature.ts'
-import {
-  jsonAnswer,
-  problemAnswer,
-  rejectionAnswer,
-  withIgnoredFields,
-} from '../../../engine/http/answers.ts'
+import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
 import { requestOf } from '../../../engine/http/call-parts.ts'
 import { buyerIdOf, strangerOf } from '../../../engine/http/derived-ids.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
@@ -36,7 +30,7 @@ import type { ResolvedPerson } from '../../directory/resolved-person.ts'
 import { limitRegistration } from '../../directory/routes.ts'
 import { refuseRecordChange } from '../record-policy.ts'
 import type { EmailSignIn } from '../sign-in/email-sign-in.ts'
-import { describeContact, guardByToken, readPerson, refuseMissingContact } from './buyer-contact.ts'
+import { describeContact, guardByToken, refuseMissingContact } from './buyer-contact.ts'
 import { erasePerson, noteErased } from './erasure.ts'
 import { requestFirstPaddle } from './first-paddle.ts'
 import { setInterestNotices } from './interests.ts'
@@ -72,7 +66,6 @@ const keyRefused = (detail: string): HttpAnswer => problemAnswer('duplicate_requ
 /** Whether the caller has a bidder's token. A removed person's token stays valid, but must not let them back in. */
 async function isInvited(cluster: Cluster, identity: Identity | undefined): Promise<boolean> {
   if (identity === undefined || !hasRole(identity, 'bidder')) return false
-  if (!(await isFeatureOn(cluster, 'one_account'))) return true
   return !(await cluster.read(reads.isErased, { groupId: firstGroup(cluster), buyerId: subjectOf(identity) }))
 }
 
@@ -94,14 +87,9 @@ async function registerBuyer(
   const subject = subjectOf(identity) ?? strangerOf(requestId, clientLimits.originOf(call.request))
   const isOwn = hasRole(identity, 'bidder') && !isOperator
   const interests = body.interests.toSorted()
-  const { name, endpoint, interests: _interests, interestNotices, sale, ...given } = body
+  const { name, endpoint, interests: _interests, interestNotices, sale, ...contact } = body
   const account = { name, interests: body.interests, ...(endpoint !== undefined && { endpoint }) }
-  // Until the feature is on, contact details are ignored, as release 0.3.0 ignored them.
-  const contact: typeof given = (await isPeopleOn(cluster)) ? given : {}
-  const ignored = Object.keys(given).filter((field) => !(field in contact))
-  if (interestNotices !== undefined && !(await isFeatureOn(cluster, 'interest_notices')))
-    ignored.push('interestNotices')
-  const known = isOwn ? await readPerson(cluster, subject) : undefined
+  const known = isOwn ? await cluster.read(reads.person, { buyerId: subject }) : undefined
   // Registering again replaces the interests and the webhook, also with none.
   const { sale: _sale, ...changes } = { endpoint: '', ...body, interests }
   const forbidden = identity && known && (await refuseRecordChange(cluster, identity, known, changes))
@@ -142,7 +130,7 @@ async function registerBuyer(
   const [after, buyer, person] = await Promise.all([
     readRevoked(cluster),
     cluster.read(reads.buyer, { buyerId }),
-    readPerson(cluster, buyerId),
+    cluster.read(reads.person, { buyerId }),
   ])
   const refusal = refusalBy(after) ?? (buyer === undefined ? keyRefused(keyRemoved) : undefined)
   if (refusal !== undefined) return refusal
@@ -151,7 +139,7 @@ async function registerBuyer(
   if ((endedMs > 0 && !isOwn) || buyer?.id !== buyerId) return keyRefused(keyUsed)
   if (identity !== undefined && isEndedSession(identity, person)) return revokedAnswer()
   if (isOwn) await noteErased(cluster, buyerId, false)
-  const setsNotices = interestNotices !== undefined && !ignored.includes('interestNotices')
+  const setsNotices = interestNotices !== undefined
   if (setsNotices) await setInterestNotices(cluster, buyerId, interestNotices)
   // Two milliseconds, because a token's time may be read back one lower.
   const issuedAtMs = Math.max(startedMs, endedMs + 2)
@@ -162,12 +150,12 @@ async function registerBuyer(
   const answer: BuyerRegisteredBody = {
     id: buyerId,
     ...account,
-    ...describeContact(setsNotices ? await readPerson(cluster, buyerId) : person),
+    ...describeContact(setsNotices ? await cluster.read(reads.person, { buyerId }) : person),
     token,
     ...(paddle !== undefined && { paddle }),
     ...(endpoint !== undefined && webhookSecretOf && { webhookSecret: webhookSecretOf(buyerId) }),
   }
-  return ignored.length === 0 ? jsonAnswer(201, answer) : withIgnoredFields(jsonAnswer(201, answer), ignored)
+  return jsonAnswer(201, answer)
 }
 
 /** Erases a buyer's personal data. Bids and tokens stay, but new bids are refused. The response is the same if there is no such buyer. */

@@ -2,7 +2,6 @@
 import type { WatchListBody } from '../../../../protocol/auctions/buyers.ts'
 import { type AuctionId, isId, type SubjectId } from '../../../../protocol/ids.ts'
 import { type Cluster, limits, type Reply, reads } from '../../../../state-cluster/index.ts'
-import { isPeopleOn, peopleOffAnswer } from '../../../engine/access/features.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
 import { propose } from '../../../engine/http/call-parts.ts'
@@ -35,7 +34,6 @@ async function withWatchList(
   respond: (buyerId: SubjectId, auctionIds: readonly AuctionId[]) => Outcome,
 ): Promise<HttpAnswer> {
   const buyerId = call.params['id'] as SubjectId
-  if (!(await isPeopleOn(call.cluster))) return peopleOffAnswer()
   const auctionIds = isId(buyerId) ? await call.cluster.read(reads.watchList, { buyerId }) : undefined
   return auctionIds === undefined ? noSuchBuyer() : await respond(buyerId, auctionIds)
 }

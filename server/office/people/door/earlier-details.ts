@@ -4,7 +4,6 @@ import type { SaleId } from '../../../../protocol/ids.ts'
 import type { PreviewItem } from '../../../../protocol/office/billing/previews.ts'
 import { isStandIn } from '../../../../protocol/office/same-guest.ts'
 import { type Cluster, type Command, type PersonView, reads } from '../../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../../engine/access/features.ts'
 import { isAccountInUse } from '../../directory/account-use.ts'
 
 type ChangeBuyer = Extract<Command, { readonly type: 'change_buyer' }>
@@ -31,7 +30,6 @@ export async function withEarlierDetails(
   person: PersonView,
   correction: ChangeBuyer,
 ): Promise<ChangeBuyer> {
-  if (!(await isFeatureOn(cluster, 'one_answer'))) return correction
   const known = await cluster.read(reads.doorChange, { buyerId: person.id, saleId })
 
   const details = fields.flatMap((field): Detail[] => {
@@ -69,8 +67,7 @@ export async function planRestoration(
   saleId: SaleId,
   person: PersonView,
 ): Promise<Restoration> {
-  const isOn = await isFeatureOn(cluster, 'one_answer')
-  const known = isOn ? await cluster.read(reads.doorChange, { buyerId: person.id, saleId }) : []
+  const known = await cluster.read(reads.doorChange, { buyerId: person.id, saleId })
   if (known.length === 0) return { restored: [], command: undefined }
 
   const changed = known.filter(({ after, field }) => readField(person, saleId, field) === after)

@@ -5,7 +5,6 @@
  */
 import { parseMobile } from '../../../../lib/texts/numbers.ts'
 import { type PersonView, reads } from '../../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../../engine/access/features.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import { identityOf } from '../../../engine/http/call-parts.ts'
 import type { Call } from '../../../engine/http/route.ts'
@@ -27,7 +26,6 @@ export async function isRecovery(
   const { cluster } = call
   const { emailStatus, mobile, tokensValidAfterMs } = person
   if (tokensValidAfterMs === 0 || changes.name !== undefined) return false
-  if (!(await isFeatureOn(cluster, 'right_phone'))) return false
 
   if (mobile?.status === 'verified') {
     // Without an account, the owner of the number could not be told.

@@ -10,7 +10,6 @@ import type { DoorBody, DoorGuestBody } from '../../../../protocol/office/door.t
 import { foldWords, isStandIn } from '../../../../protocol/office/same-guest.ts'
 import { belongsTo } from '../../../../protocol/sales/practice.ts'
 import { type PersonView, type Rejected, reads, type SaleView } from '../../../../state-cluster/index.ts'
-import { featureOffAnswer, isFeatureOn } from '../../../engine/access/features.ts'
 import { may } from '../../../engine/access/policy.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import { subjectOf } from '../../../engine/auth/caller.ts'
@@ -53,15 +52,12 @@ const collator = new Intl.Collator('en', { numeric: true })
 
 export function doorHandlers(context: Context) {
   return {
-    showDoor: (call, _, sale) => whenOn(call, () => showDoor(call, sale)),
-    checkIn: (call, body, sale) => whenOn(call, () => checkIn(context, call, sale, body)),
-    undoCheckIn: (call, _, sale) => whenOn(call, () => undoCheckIn(context, call, sale)),
+    showDoor: (call, _, sale) => showDoor(call, sale),
+    checkIn: (call, body, sale) => checkIn(context, call, sale, body),
+    undoCheckIn: (call, _, sale) => undoCheckIn(context, call, sale),
     previewAct: (call, _, sale) => previewAct(call, sale),
   } satisfies Partial<Handlers>
 }
-
-const whenOn = async ({ cluster }: Call, handle: () => Promise<HttpAnswer>): Promise<HttpAnswer> =>
-  (await isFeatureOn(cluster, 'one_account')) ? await handle() : featureOffAnswer('one_account')
 
 const noSuchGuest = (): HttpAnswer =>
   problemAnswer('not_found', { detail: 'this sale has no such guest: add them first' })

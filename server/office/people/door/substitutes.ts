@@ -8,7 +8,6 @@ import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import { checkGuest } from '../../../../protocol/office/same-guest.ts'
 import { type PersonView, type Rejected, reads, type SaleView } from '../../../../state-cluster/index.ts'
-import { featureOffAnswer, isFeatureOn } from '../../../engine/access/features.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import { actorOf, identityOf, invalid, propose } from '../../../engine/http/call-parts.ts'
 import { newRequestId } from '../../../engine/http/derived-ids.ts'
@@ -30,7 +29,6 @@ export async function checkInSubstitute(
   { approve: approves = false, name, paddle: number, ...given }: HttpBodyOf<'checkIn'>,
 ): Promise<SubjectId | Rejected | HttpAnswer> {
   const { cluster } = call
-  if (!(await isFeatureOn(cluster, 'own_records'))) return featureOffAnswer('own_records')
   if (name === undefined) return invalid('name is required for a substitute')
   const checked = checkGuest({ name, ...pickBy(pick(given, ['email', 'phone', 'table']), Boolean) })
   if (!checked.ok) return invalid(`${checked.field} ${checked.fault}`)

@@ -11,7 +11,6 @@ import { chooseMobileOwner } from '../../../../protocol/office/text-kinds.ts'
 import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
 import { type Cluster, type PersonView, reads } from '../../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../../engine/access/features.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import { derive } from '../../../engine/http/derived-ids.ts'
 import {
@@ -155,9 +154,7 @@ export async function previewMerge(
     confirmed.length > 0 ? [...new Set(confirmed)] : [kept.email ?? duplicate.email ?? []].flat()
   const remaining = [
     ...addresses,
-    chooseMobileOwner([kept, duplicate], await isFeatureOn(cluster, 'right_phone'))?.phone ??
-      kept.phone ??
-      duplicate.phone,
+    chooseMobileOwner([kept, duplicate], true)?.phone ?? kept.phone ?? duplicate.phone,
     kept.postalAddress ?? duplicate.postalAddress,
   ]
   const dropped = [kept.email, duplicate.email, kept.phone, duplicate.phone, duplicate.postalAddress].flatMap(

@@ -4,7 +4,6 @@ import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import { isId, type SubjectId } from '../../../../protocol/ids.ts'
 import type { PeopleMergedBody } from '../../../../protocol/office/identity.ts'
 import { reads } from '../../../../state-cluster/index.ts'
-import { featureOffAnswer, isFeatureOn } from '../../../engine/access/features.ts'
 import { subjectOf } from '../../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
 import { identityOf } from '../../../engine/http/call-parts.ts'
@@ -20,40 +19,31 @@ import { bothInUse, findMergeFault, planMerge, previewMerge } from './merge-plan
 import { Merger, type MergerContext } from './merger.ts'
 import { type TextCodeContext, TextCodes } from './text-codes.ts'
 
-const isOn = ({ cluster }: Call): Promise<boolean> => isFeatureOn(cluster, 'one_account')
-
-const whenOn = async (call: Call, handle: () => Promise<HttpAnswer>): Promise<HttpAnswer> =>
-  (await isOn(call)) ? handle() : featureOffAnswer('one_account')
-
 export function identityHandlers(
   parts: MergerContext & Omit<TextCodeContext, 'merger'> & { readonly warnings: AccountWarnings },
 ) {
   const { clock, cluster, config, emailSignIn, logger, texts, tokens } = parts
   const context = { clock, cluster, emailSignIn, texts, tokens, merger: new Merger(parts) }
   const textCodes = new TextCodes({ ...context, config, logger })
-  const useCode = async (call: Call, body: HttpBodyOf<'checkEmailCode'>, mustSignIn: boolean) =>
-    (await isOn(call)) ? checkCode(context, call, body, mustSignIn) : emailSignIn.finish(call, body)
   return {
     async finishEmailSignIn(call, body) {
-      const result = await useCode(call, body, true)
+      const result = await checkCode(context, call, body, true)
       if ('status' in result) return result
       const { account, ...rest } = result
       return jsonAnswer(200, account === undefined ? rest.staff : { ...account, ...rest })
     },
     async checkEmailCode(call, body) {
-      const result = await useCode(call, body, false)
+      const result = await checkCode(context, call, body, false)
       return 'status' in result ? result : jsonAnswer(200, result)
     },
     startTextSignIn: (call, body) => textCodes.start(call, body),
     checkTextCode: (call, body) => textCodes.check(call, body),
     chooseAccount: (call, body) => chooseAccount(context, call, body),
-    previewInvitation: (call, body) => whenOn(call, () => previewInvitation(context, call, body)),
-    acceptInvitation: (call, body) => whenOn(call, () => acceptInvitation(context, call, body)),
-    listDuplicates: (call, _, sale) =>
-      whenOn(call, async () =>
-        jsonAnswer(200, await listDuplicates(new Directory(call.cluster, identityOf(call), sale))),
-      ),
-    mergePeople: (call, body) => whenOn(call, () => mergePeople(context.merger, parts.warnings, call, body)),
+    previewInvitation: (call, body) => previewInvitation(context, call, body),
+    acceptInvitation: (call, body) => acceptInvitation(context, call, body),
+    listDuplicates: async (call, _, sale) =>
+      jsonAnswer(200, await listDuplicates(new Directory(call.cluster, identityOf(call), sale))),
+    mergePeople: (call, body) => mergePeople(context.merger, parts.warnings, call, body),
   } satisfies Partial<Handlers>
 }
 

@@ -10,12 +10,10 @@ import type { Mailer } from '../../../../lib/mail/mailer.ts'
 import type { Logger } from '../../../../lib/runtime/logger.ts'
 import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import type { EmailCodeCheckedBody } from '../../../../protocol/office/identity.ts'
 import type { EmailSignInStartedBody, SignedInAccount } from '../../../../protocol/office/sign-in.ts'
 import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
 import { type Cluster, limits, type PersonView, type Reply, reads } from '../../../../state-cluster/index.ts'
 import { endSessions } from '../../../engine/access/end-sessions.ts'
-import { isFeatureOn, isPeopleOn, peopleOffAnswer } from '../../../engine/access/features.ts'
 import { dateAfter, firstGroup, isRevoked, readRevoked } from '../../../engine/access/revoked.ts'
 import { bearerToken, type Identity, isBuyerSession, type Tokens } from '../../../engine/auth/auth.ts'
 import { actsAs, subjectOf } from '../../../engine/auth/caller.ts'
@@ -67,7 +65,6 @@ export class EmailSignIn {
     const { clock } = this.#context
     const limited = this.limits.limitRequest(call, email)
     if (limited !== undefined) return limited
-    if (!(await isPeopleOn(call.cluster))) return peopleOffAnswer()
     const reply = await this.#issueCode(call, email)
     if (reply.ok) return jsonAnswer(200, { digits: codeDigits } satisfies EmailSignInStartedBody)
     if (reply.closesAt === undefined)
@@ -86,53 +83,25 @@ export class EmailSignIn {
       )
   }
 
-  /** Signs in to the account that the state machine chooses, as it does until the feature `one_account` is on. */
-  async finish(
-    call: Call,
-    body: HttpBodyOf<'finishEmailSignIn'>,
-  ): Promise<EmailCodeCheckedBody | HttpAnswer> {
-    const { clock, cluster } = this.#context
-    const nowMs = clock.nowMs()
-    const proved = await this.proveAddress(call, body, { type: 'try_sign_in_code', nowMs })
-    if ('status' in proved) return proved
-    const {
-      buyerIds: [buyerId],
-      ...staff
-    } = proved
-    if (buyerId === undefined || buyerId === proved.staff?.id) return staff
-    const account = await this.issueSession(
-      call,
-      buyerId,
-      nowMs,
-      await cluster.read(reads.tokensValidAfter, { buyerId }),
-    )
-    return 'status' in account ? account : { ...staff, account }
-  }
-
   /** Uses a code up, and returns everybody who has the address. */
   async proveAddress(
     call: Call,
     { email, code, signOutOthers = false }: HttpBodyOf<'checkEmailCode'>,
-    command: { type: 'prove_address' } | { type: 'try_sign_in_code'; nowMs: number } = {
-      type: 'prove_address',
-    },
   ): Promise<ProvenAddress | HttpAnswer> {
     if (this.#mail === undefined) return noMailAnswer()
     const { clock, cluster } = this.#context
     const limited = this.limits.limitAttempt(call)
     if (limited !== undefined) return limited
-    if (!(await isPeopleOn(call.cluster))) return peopleOffAnswer()
     const startedMs = clock.nowMs()
     const reply = await cluster.propose(firstGroup(cluster), {
-      ...command,
+      type: 'prove_address',
       email,
       codeHash: this.#hashCode(email, code),
       attemptId: newRequestId(),
       ...(call.identity !== undefined && { callerId: subjectOf(call.identity) }),
     })
-    if (!reply.ok || (reply.type !== 'code_tried' && reply.type !== 'address_proved'))
-      return wrongCodeAnswer()
-    const buyerIds = reply.type === 'address_proved' ? reply.buyerIds : reply.buyerId ? [reply.buyerId] : []
+    if (!reply.ok || reply.type !== 'address_proved') return wrongCodeAnswer()
+    const { buyerIds } = reply
     const staff = await this.#signInStaff(call, reply.staffId, startedMs, signOutOthers)
     if (staff !== undefined && 'status' in staff) return staff
     if (buyerIds.length === 0 && staff === undefined) return wrongCodeAnswer()
@@ -157,7 +126,7 @@ export class EmailSignIn {
     if (id === undefined) return undefined
     const { revoked, tokens } = this.#context
     let issuedAtMs = startedMs
-    if (signsOutOthers && (await isFeatureOn(cluster, 'own_records'))) {
+    if (signsOutOthers) {
       const refusal = await endSessions(cluster, id, { subject: id })
       if (refusal !== undefined) return refusal
       await revoked()
@@ -205,12 +174,11 @@ export class EmailSignIn {
     const { cluster, logger } = this.#context
     const code = createCode()
     const codeHash = this.#hashCode(email, code)
-    const staff = (await isFeatureOn(cluster, 'payment_modes')) && { forStaff: true }
     const reply = await cluster.propose(firstGroup(cluster), {
       type: 'set_sign_in_code',
       email,
       codeHash,
-      ...staff,
+      forStaff: true,
     })
     const isSet = reply.ok && reply.type === 'code_set'
     const recipient = isSet ? (reply.buyerId ?? reply.staffId) : undefined

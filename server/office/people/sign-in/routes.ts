@@ -62,12 +62,10 @@ export function signInHandlers(context: SignInContext) {
       return jsonAnswer(200, {
         registration: context.config.registrationOpen,
         oidc: oidcClientId !== undefined,
-        email: context.config.smtpUrl !== undefined && !featuresOff.includes('people'),
-        ...(context.texts.isOn && features.map(featureNameOf).includes('text_messages') && { texts: true }),
+        email: context.config.smtpUrl !== undefined,
+        ...(context.texts.isOn && { texts: true }),
         ...listTextLinks(context.config),
-        ...(context.config.stripeKey !== undefined && {
-          cards: features.map(featureNameOf).includes('cards'),
-        }),
+        ...(context.config.stripeKey !== undefined && { cards: true }),
         ...(context.orderDesk !== undefined && { orders: true }),
         ...(context.isDemo && { demo: true }),
         required,

@@ -3,7 +3,6 @@ import { type AuctionId, isId, type SubjectId } from '../../../../protocol/ids.t
 import type { SaleStaffBody } from '../../../../protocol/office/sale-staff.ts'
 import { limits, reads, type SaleView } from '../../../../state-cluster/index.ts'
 import { endSessions } from '../../../engine/access/end-sessions.ts'
-import { featureOffAnswer, isFeatureOn } from '../../../engine/access/features.ts'
 import { may } from '../../../engine/access/policy.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import { actsAs } from '../../../engine/auth/caller.ts'
@@ -26,7 +25,6 @@ export const saleStaffHandlers = (context: StaffAccessContext) =>
       const { cluster, params } = call
       const staffId = params['subject'] as SubjectId
       if (!isId(staffId)) return invalid('the path must end with the id of a member of staff')
-      if (!(await isFeatureOn(cluster, 'staff_jobs'))) return featureOffAnswer('staff_jobs')
       const groupId = cluster.groupOf(saleId as string as AuctionId)
       const reply = await cluster.propose(groupId, {
         type: 'set_sale_staff',

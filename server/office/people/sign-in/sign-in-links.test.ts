@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { type Clock, systemClock } from '../../../../lib/runtime/clock.ts'
-import { featureNumberOf } from '../../../../state-cluster/index.ts'
 import { startMailServer } from '../../../../tests/support/mail-server.ts'
 import { eventually, TestHouse } from '../../../testing/test-server.ts'
 
@@ -152,18 +151,6 @@ test('a staff invitation is mailed, and the link is returned even if the mail is
     await house.close()
     await mail.close()
   }
-})
-
-test('before the feature is on, renewal works and the new routes say how to switch it on', async () => {
-  const ana = await register()
-  const { group } = one.cluster.state
-  group.features = group.features.filter((feature) => feature !== featureNumberOf('people'))
-  expect((await post('/tokens/renew', ana.token)).status).toBe(201)
-  for (const answer of [await linkFor(ana.id, operator), await post('/staff', operator, { name: 'Li' })])
-    expect(answer.body['detail']).toContain('--upgrade')
-  const registered = await post('/buyers', operator, { name: 'Bo', email: 'bo@example.org', table: 4 })
-  expect(registered).toMatchObject({ status: 201, body: { ignoredFields: ['email', 'table'] } })
-  expect(registered.body).not.toHaveProperty('email')
 })
 
 test('SIGNIN4 a revocation ends a link from a server whose clock is ahead', async () => {

@@ -9,7 +9,6 @@ import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import type { SignInLinkBody } from '../../../../protocol/office/sign-in.ts'
 import type { Role } from '../../../../protocol/socket/server-frames.ts'
 import { type Cluster, reads } from '../../../../state-cluster/index.ts'
-import { isFeatureOn, isPeopleOn, peopleOffAnswer } from '../../../engine/access/features.ts'
 import {
   dateAfter,
   firstGroup,
@@ -91,7 +90,6 @@ export async function createLink(
   call: Call,
   { holder, roles, lifeMs, saleId, session }: Grant,
 ): Promise<SignInLinkBody | HttpAnswer> {
-  if (!(await isPeopleOn(call.cluster))) return peopleOffAnswer()
   const identity = identityOf(call)
   const code = createCode(session)
   const issuedAtMs = clock.nowMs()
@@ -118,10 +116,8 @@ export async function redeemLink(
   { clock, cluster, config, tokens }: LinkContext,
   code: string,
 ): Promise<SignedInBody | undefined> {
-  if (!(await isPeopleOn(cluster))) return undefined
   // Using a link ends the guest's earlier session, so a link that will be refused must stay unused.
-  const hasJobs = await isFeatureOn(cluster, 'staff_jobs')
-  const unused = hasJobs ? await cluster.read(reads.unusedLink, { hash: hashCode(code) }) : undefined
+  const unused = await cluster.read(reads.unusedLink, { hash: hashCode(code) })
   if (
     unused?.saleId &&
     unused.issuerRole === 'seller' &&

@@ -10,7 +10,6 @@ import { orderedNameKey } from '../../../../protocol/office/same-guest.ts'
 import type { StaffSetUpBody } from '../../../../protocol/office/sign-in.ts'
 import { type Cluster, type PersonView, reads, type StreamEvent } from '../../../../state-cluster/index.ts'
 import { endSessions, tooManyRevoked } from '../../../engine/access/end-sessions.ts'
-import { featureOffAnswer, isFeatureOn, isPeopleOn } from '../../../engine/access/features.ts'
 import { isStaff } from '../../../engine/access/policy.ts'
 import { firstGroup, invitedPrefix } from '../../../engine/access/revoked.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
@@ -32,8 +31,7 @@ type Member = Awaited<ReturnType<typeof readStaff>>[number]
 const perRead = 500
 const done: HttpAnswer = { status: 204, headers: {}, body: '' }
 
-export const readStaff = async ({ cluster }: Pick<Call, 'cluster'>) =>
-  (await isPeopleOn(cluster)) ? cluster.read(reads.invitedStaff, {}) : []
+export const readStaff = ({ cluster }: Pick<Call, 'cluster'>) => cluster.read(reads.invitedStaff, {})
 
 export const findMember = async (call: Call, id = call.params['id']): Promise<Member | undefined> =>
   (await readStaff(call)).find((member) => member.id === id)
@@ -57,7 +55,6 @@ export function staffAccessHandlers({ revoked }: StaffAccessContext) {
       const { cluster, params } = call
       const issuer = params['id'] as SubjectId
       if (!isId(issuer)) return problemAnswer('not_found')
-      if (!(await isFeatureOn(cluster, 'staff_jobs'))) return featureOffAnswer('staff_jobs')
       await cluster.propose(firstGroup(cluster), {
         type: 'revoke_links',
         issuer,

@@ -6,12 +6,6 @@ import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { StaffInvitedBody, StaffListBody, StaffRole } from '../../../../protocol/office/sign-in.ts'
 import { reads } from '../../../../state-cluster/index.ts'
-import {
-  featureOffAnswer,
-  isFeatureOn,
-  isPeopleOn,
-  peopleOffAnswer,
-} from '../../../engine/access/features.ts'
 import { firstGroup, invitedPrefix } from '../../../engine/access/revoked.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
 import { senderOf } from '../../../engine/http/call-parts.ts'
@@ -76,11 +70,6 @@ async function inviteStaff(
   body: HttpBodyOf<'inviteStaff'>,
 ): Promise<HttpAnswer> {
   const { cluster } = context
-  if (!(await isPeopleOn(call.cluster))) return peopleOffAnswer()
-  if (body.role === 'bookkeeper' && !(await isFeatureOn(cluster, 'staff_jobs')))
-    return featureOffAnswer('staff_jobs')
-  const hasVolunteers = await isFeatureOn(cluster, 'own_records')
-  if (body.role === 'volunteer' && !hasVolunteers) return featureOffAnswer('own_records')
   const member = { ...body, role: body.role ?? 'operator' }
   const by = senderOf(call, undefined)
   const id = (invitedPrefix + buyerIdOf(by.subject, call.requestId, JSON.stringify(member))) as SubjectId
@@ -89,7 +78,7 @@ async function inviteStaff(
     id,
     ...member,
     by,
-    ...(hasVolunteers && body.role === undefined && { hasDefaultRole: true }),
+    ...(body.role === undefined && { hasDefaultRole: true }),
   })
   if (!reply.ok) return problemAnswer(reply.code, { detail: 'the staff list is full: remove someone first' })
   const link = await createLink(context, call, grantFor(id, member.role))
