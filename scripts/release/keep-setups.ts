@@ -108,7 +108,8 @@ async function stopAddress(): Promise<string> {
 async function leaveStaff(): Promise<string> {
   await ask('/marketplace/fee', { fee: { bands: [{ from: 0, basisPoints: 1_000 }] } })
   const { code, id: staffId } = await ask('/staff', { name: 'Sam Smith', role: 'seller' })
-  const { token } = (await call(house.url, 'POST', '/sign-in/redeem', { body: { code } })).body
+  const signedIn = await call(house.url, 'POST', '/sign-in/redeem', { body: { code } })
+  const token = String(signedIn.body['token'])
 
   const { id: saleId } = await ask('/sales', { title: 'Lamps', mode: 'live' }, token)
   const auctionId = await addLot(saleId, '1')

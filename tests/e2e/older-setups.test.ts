@@ -7,6 +7,7 @@ import { erasedName, type KeptSetups, stoppedAddress } from '../support/kept-set
 import { comparable, exchange, setClockAfter } from '../support/kept-start.ts'
 import { startMailServer } from '../support/mail-server.ts'
 import { hasPart, keptReleases, readPart, unpackFiles } from '../support/releases.ts'
+import type { Json } from '../support/stripe/account.ts'
 
 const versions = keptReleases()
   .map(({ version }) => version)
@@ -37,10 +38,12 @@ describe.each(versions)('the house with a past of %s', (version) => {
     expect(JSON.stringify(await ask(`/invoices/${kept.erasedInvoiceId}`))).toContain(erasedName)
 
     const { people } = await ask('/people')
-    expect(people.find(({ id }) => id === kept.stoppedPersonId)).toMatchObject({ email: stoppedAddress })
+    expect(people.find(({ id }: Json) => id === kept.stoppedPersonId)).toMatchObject({
+      email: stoppedAddress,
+    })
 
     const { statements } = await ask(`/sales/${kept.consignedSaleId}/statements`)
-    const commissions = statements.flatMap(({ lots }) => lots.map(({ commission }) => commission))
+    const commissions = statements.flatMap(({ lots }: Json) => lots.map(({ commission }: Json) => commission))
     expect(commissions).toEqual([10_000, 20_000])
 
     const lotPath = `/auctions/${kept.written.auctionId}`
