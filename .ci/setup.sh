@@ -80,6 +80,7 @@ if ! command -v kubectl >/dev/null; then
   export PATH=$PATH:$tools/bin
 fi
 wait "$npm_ci"
+npm run --silent tool -- extras
 if [ "${1:-}" = peers ]; then npm run --silent tool -- pulsar:fetch; fi
 
 export TEST_REQUIRE_TOOLS=1

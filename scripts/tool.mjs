@@ -23,6 +23,10 @@ const tools = {
     'compare the order book with its reference model',
   ],
   experiments: ['tsx bench/experiments/main.ts', 'measure how consumers and servers scale'],
+  extras: [
+    'npm ci --prefix .ci/extras --no-audit --no-fund',
+    'install buf, protoc-gen-es and DuckDB, which a few checks need',
+  ],
   format: ['biome check --write .', 'format the code and apply safe lint fixes'],
   'interface:fuzz': ['tsx scripts/fuzz/interface-fuzz.ts', 'check the HTTP API against its OpenAPI document'],
   jmeter: ['tsx scripts/aws/jmeter.ts', 'run the JMeter plan against a local cluster'],
@@ -41,6 +45,10 @@ const tools = {
   'schemas:check': [
     'tsx scripts/release/schemas-check.ts',
     'check the Protobuf schemas for breaking changes',
+  ],
+  'schemas:generate': [
+    'tsx scripts/release/schemas-check.ts --generate',
+    'generate the code of the Protobuf schemas, and check them',
   ],
   'sqs:conformance': [
     'tsx scripts/aws/sqs-conformance.ts',

@@ -8,8 +8,8 @@
  */
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
-import { DuckDBInstance } from '@duckdb/node-api'
 import { TestCluster } from '../../tests/support/cluster.ts'
+import { queryDuckDb } from '../../tests/support/extras.ts'
 import { startLocalS3 } from '../../tests/support/local-queue.ts'
 import { builtMain, call, removeFolder, temporaryFolder, until } from '../../tests/support/processes.ts'
 import type { Station } from '../../tests/support/station.ts'
@@ -174,13 +174,9 @@ async function writeWithKills(options: RunOptions, parts: number) {
 }
 
 async function sumsOf(file: string): Promise<Pick<Month, 'priceCents' | 'rows'>> {
-  const database = await DuckDBInstance.create()
-  const connection = await database.connect()
-  const read = await connection.runAndReadAll(
+  const [sums = []] = await queryDuckDb(
     `select count(*), (100 * sum(price::decimal(18, 2)))::bigint from '${file}'`,
   )
-  const [rows, priceCents] = read.getRows()[0] ?? []
-  connection.closeSync()
-  database.closeSync()
+  const [rows, priceCents] = sums
   return { rows: Number(rows), priceCents: Number(priceCents) }
 }

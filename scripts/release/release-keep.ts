@@ -30,6 +30,7 @@ import { listRequestFields } from '../../tests/support/request-fields.ts'
 import type { Station } from '../../tests/support/station.ts'
 import { cutRelease } from './cut-release.ts'
 import { keptSale } from './kept-sale.ts'
+import { hasBuf, missingBuf } from './schemas-check.ts'
 
 const usage = `Usage: npm run tool -- release:keep VERSION
 
@@ -82,6 +83,11 @@ async function keepData(version: string): Promise<Pick<Release, 'folder' | 'back
 
 async function keep(version: string): Promise<number> {
   const isRelease = !version.includes('-')
+  if (isRelease && !hasBuf()) {
+    say(missingBuf)
+    return 1
+  }
+
   const folder = join(releasesFolder, version)
   const built = spawnSync(process.execPath, ['scripts/build/build.mjs'], { cwd: root, stdio: 'inherit' })
   if (built.status !== 0) return 1

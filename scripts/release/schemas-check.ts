@@ -13,15 +13,18 @@ import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { argv, env } from 'node:process'
 import { fileURLToPath } from 'node:url'
+import { extrasFolder } from '../../tests/support/extras.ts'
+import { hasTool } from '../../tests/support/processes.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
-const bin = join(root, 'node_modules/.bin')
+const bin = join(extrasFolder, '.bin')
+const bufMain = join(extrasFolder, '@bufbuild/buf/bin/buf')
 export const schemaFolder = join(root, 'services/after-sale/schema')
 const baseline = join(schemaFolder, 'baseline.binpb')
 
 function buf(folder: string, ...args: readonly string[]): { readonly ok: boolean; readonly said: string } {
   const path = `${bin}${delimiter}${env['PATH'] ?? ''}`
-  const run = spawnSync(process.execPath, [join(root, 'node_modules/@bufbuild/buf/bin/buf'), ...args], {
+  const run = spawnSync(process.execPath, [bufMain, ...args], {
     cwd: folder,
     env: { ...env, PATH: path },
     encoding: 'utf8',
@@ -29,8 +32,14 @@ function buf(folder: string, ...args: readonly string[]): { readonly ok: boolean
   return { ok: run.status === 0, said: `${run.stdout}${run.stderr}${run.error?.message ?? ''}`.trim() }
 }
 
-/** Whether buf has a program for this platform. */
-export const hasBuf = (): boolean => buf(schemaFolder, '--version').ok
+export const missingBuf = 'buf is missing: run `npm run tool -- extras`'
+
+export const hasBuf = (): boolean =>
+  hasTool('buf', process.execPath, [bufMain, '--version']) &&
+  hasTool('protoc-gen-es', process.execPath, [
+    join(extrasFolder, '@bufbuild/protoc-gen-es/bin/protoc-gen-es'),
+    '--version',
+  ])
 
 /** Lists the changes that would break consumers of the last release. */
 export function breakingChanges(folder: string): readonly string[] {
@@ -51,10 +60,7 @@ export function staleCode(): readonly string[] {
     const read = (from: string, path: string): string => readFileSync(join(from, path), 'utf8')
     return files
       .filter((path) => read(folder, path) !== read(schemaFolder, path))
-      .map(
-        (path) =>
-          `${path} is not what the schema says: run \`npx buf generate\` in services/after-sale/schema`,
-      )
+      .map((path) => `${path} is not what the schema says: run \`npm run tool -- schemas:generate\``)
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }
@@ -118,6 +124,15 @@ export function plantedFaults(): readonly string[] {
 }
 
 if (argv[1] === fileURLToPath(import.meta.url)) {
+  if (!hasBuf()) {
+    console.error(`schemas: ${missingBuf}`)
+    process.exit(1)
+  }
+  if (argv.includes('--generate')) {
+    const { ok, said } = buf(schemaFolder, 'generate')
+    if (!ok) throw new Error(said)
+  }
+
   const { ok, said } = buf(schemaFolder, 'lint')
   const faults = [...(ok ? [] : said.split('\n')), ...breakingChanges(schemaFolder), ...staleCode()]
   if (faults.length === 0) faults.push(...plantedFaults())

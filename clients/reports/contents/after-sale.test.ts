@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { DuckDBInstance } from '@duckdb/node-api'
 import { extractText } from 'unpdf'
 import { expect, test } from 'vitest'
 import { folderForTest } from '../../../tests/support/backups.ts'
+import { hasDuckDb, queryDuckDb } from '../../../tests/support/extras.ts'
 import { readTable } from '../../spreadsheets/tables/read-table.ts'
 import { formats } from '../registry.ts'
 import { chunksOf } from '../rows.ts'
@@ -41,16 +41,15 @@ async function readBack(format: string, bytes: Uint8Array<ArrayBuffer>): Promise
 
   const file = join(folderForTest(), 'orders.parquet')
   writeFileSync(file, bytes)
-  const connection = await (await DuckDBInstance.create()).connect()
-  const found = await connection.runAndReadAll(
-    `select "order", title, status, total, epoch_ms(paid_at) from '${file}'`,
-  )
-  return JSON.stringify(found.getRowsJson())
+  const rows = await queryDuckDb(`select "order", title, status, total, epoch_ms(paid_at) from '${file}'`)
+  return JSON.stringify(rows)
 }
 
-test.each(formats)(
+test.for(formats)(
   '$name has the order, its title, its total and the time of its payment',
-  async (format) => {
+  async (format, context) => {
+    context.skip(format.name === 'parquet' && !hasDuckDb(), 'DuckDB is missing')
+
     const chunks: Uint8Array[] = []
     const job = { report: afterSale, format, period, terms: {}, joins: [] }
     for await (const { bytes } of chunksOf(job, async () => page)) chunks.push(bytes)

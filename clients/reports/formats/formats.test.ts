@@ -1,11 +1,11 @@
 /** Each format is read back by a reader that shares no code with its writer. */
 import { readFileSync } from 'node:fs'
-import { DuckDBInstance } from '@duckdb/node-api'
 import { parse } from 'csv-parse/sync'
 import fc from 'fast-check'
 import { readSheet } from 'read-excel-file/node'
 import { extractText } from 'unpdf'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { hasDuckDb, queryDuckDb } from '../../../tests/support/extras.ts'
 import { isFormula } from '../../spreadsheets/tables/csv-field.ts'
 import { formats } from '../registry.ts'
 import { columnsOf, type ReportFormat } from '../report.ts'
@@ -49,21 +49,21 @@ test('csv-bom is CSV with one byte-order mark, in a file of its own', async () =
   expect(marked.name).toBe(plain.name.replace('.csv', '.bom.csv'))
 })
 
-test('DuckDB reads Parquet and JSON Lines exactly', async () => {
-  const connection = await (await DuckDBInstance.create()).connect()
-  const ask = async (sql: string) => (await connection.runAndReadAll(sql)).getRowsJson()
+test.runIf(hasDuckDb())('DuckDB reads Parquet and JSON Lines exactly', async () => {
   // Two row groups, and an empty last batch.
   const { location } = await write({ ...parquet, batchRows: 3 })
   for (const file of [location, (await write(jsonLines)).location])
-    expect(await ask(`select title, quantity, total::decimal(20, 2) from '${file}'`)).toEqual([
+    expect(await queryDuckDb(`select title, quantity, total::decimal(20, 2) from '${file}'`)).toEqual([
       ...hostile.map((title) => [title, '1', '131.00']),
       ['A clock', '1', '9007199254740991.00'],
       ['A clock', null, '-131.00'],
     ])
   // These use the statistics of the row groups.
-  expect(await ask(`select epoch_ms(time) from '${location}' where total < 0`)).toEqual([[String(soldMs)]])
-  expect(await ask(`select count(*) from '${location}' where total = 131`)).toEqual([['4']])
-  expect(await ask(`select count(*) from '${(await write(parquet, [])).location}'`)).toEqual([['0']])
+  expect(await queryDuckDb(`select epoch_ms(time) from '${location}' where total < 0`)).toEqual([
+    [String(soldMs)],
+  ])
+  expect(await queryDuckDb(`select count(*) from '${location}' where total = 131`)).toEqual([['4']])
+  expect(await queryDuckDb(`select count(*) from '${(await write(parquet, [])).location}'`)).toEqual([['0']])
 })
 
 test('XLSX has dates, numbers and text, and refuses too many rows', async () => {
