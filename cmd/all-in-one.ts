@@ -230,7 +230,10 @@ async function startBackups(
     ...deadlines,
     name: 'upgrade backup',
     startDeadlineMs: loadDeadlineMs,
-    start: () => upgrade.start(),
+    async start() {
+      await upgrade.start()
+      await topology.raiseFloor?.()
+    },
     stop: () => upgrade.stop(),
   })
 

@@ -17,7 +17,12 @@ export type {
   StreamEvent,
 } from './machine/core/domain.ts'
 export { keyOfEvent, type PlacedEvent } from './machine/core/events.ts'
-export { featureNameOf, featureNumberOf, knownFeatures } from './machine/core/features.ts'
+export {
+  featureNameOf,
+  featureNumberOf,
+  knownFeatures,
+  type NewFeatureName,
+} from './machine/core/features.ts'
 export { bookIdOfAuction, bookIdOfRecord } from './machine/core/home-ids.ts'
 export { findLotOfKey, type Key, keys, listPriceKeys } from './machine/core/keys.ts'
 export { limits } from './machine/core/limits.ts'

@@ -31,6 +31,7 @@ export const startSingleServer: StartTopology = async (start, options, onTraces)
         dataDir,
         clock,
         groupCount,
+        holdsFloor: true,
         lastNodeId: await prepareAlone(options),
         settings: { acceptClock, opensLedger: config.state.ledger },
         onRare,
@@ -61,6 +62,7 @@ export const startSingleServer: StartTopology = async (start, options, onTraces)
     startBackup: async (parts) =>
       new BackupSwitch({ ...parts, source: () => cluster.backupSource }, config.afterSale.afterSale),
     openState: () => openLocalState(cluster.backupSource),
+    raiseFloor: () => cluster.raiseFloor(),
     async prepareServer() {
       const signers = await readSignersFile(dataDir)
       return { metrics, listSigners: () => signers }

@@ -42,6 +42,8 @@ export interface Topology {
   startBackup(options: BackupParts): Promise<RunningBackup>
   /** Opens a snapshot of the state, for an archive. */
   openState(): Promise<Bytes>
+  /** Resolves when every group has the floor of features. No command may be sent before. */
+  raiseFloor?(): Promise<void>
   startPictures?(folder: string): Promise<ServerOptions['pictureStores']>
   shareNotifications?(): MemberNotifications
   /** Resolves with the server's options that depend on the topology. */

@@ -14,13 +14,7 @@ import { tcpDial } from '../../lib/wire/tcp.ts'
 import type { GroupId } from '../../protocol/ids.ts'
 import type { PicturePlaces } from '../../server/index.ts'
 import type { BuyerSource } from '../../services/notifier/index.ts'
-import {
-  type Cluster,
-  connectCluster,
-  featureNameOf,
-  notifierPrincipal,
-  reads,
-} from '../../state-cluster/index.ts'
+import { type Cluster, connectCluster, notifierPrincipal, reads } from '../../state-cluster/index.ts'
 import { followClusterKeys } from './cluster-keys.ts'
 import { createMailSource } from './mail-source.ts'
 import { createTextSource } from './text-source.ts'
@@ -37,10 +31,7 @@ export function buyersIn(cluster: Cluster, places: PicturePlaces = {}): BuyerSou
     find: (buyerId) => cluster.read(reads.buyer, { buyerId }),
     refresh: async () => await cluster.readBarrier?.(cluster.groups[0] as GroupId),
     async notePush(buyerId, endpointId, word) {
-      const groupId = cluster.groups[0] as GroupId
-      const { features } = await cluster.read(reads.house, { groupId })
-      if (features.map(featureNameOf).includes('right_phone'))
-        await cluster.propose(groupId, { type: 'note_push', buyerId, endpointId, word })
+      await cluster.propose(cluster.groups[0] as GroupId, { type: 'note_push', buyerId, endpointId, word })
     },
     async removeEndpoint(buyerId, endpointId) {
       const reply = await cluster.propose(cluster.groups[0] as GroupId, {

@@ -1,41 +1,13 @@
 /** Lets the notifier's e-mail channel read people, lots and sales from the replicated state. */
 import { iteratePages } from '../../lib/runtime/read-pages.ts'
-import type { AuctionId, GroupId, SubjectId } from '../../protocol/ids.ts'
+import type { AuctionId, GroupId } from '../../protocol/ids.ts'
 import { lotOfId } from '../../protocol/sales/lots.ts'
 import type { PicturePlaces } from '../../server/index.ts'
 import type { MailSource } from '../../services/notifier/index.ts'
-import { type Cluster, featureNameOf, isBlocked, reads } from '../../state-cluster/index.ts'
-
-type FeatureName = ReturnType<typeof featureNameOf>
-
-async function hasFeature(cluster: Cluster, feature: FeatureName): Promise<boolean> {
-  const { features } = await cluster.read(reads.house, { groupId: cluster.groups[0] as GroupId })
-  return features.map(featureNameOf).includes(feature)
-}
-
-async function readMatchNotice(
-  cluster: Cluster,
-  { channel, ...query }: Parameters<MailSource['readMatchNotice']>[0],
-): ReturnType<MailSource['readMatchNotice']> {
-  if (await hasFeature(cluster, 'delivered_notices'))
-    return await cluster.read(reads.matchNotice, { ...query, channel })
-  return { matches: await cluster.read(reads.matches, { ...query, purpose: channel }) }
-}
-
-async function noteMatchesTold(
-  cluster: Cluster,
-  buyerId: SubjectId,
-  told: NonNullable<Parameters<MailSource['noteHistory']>[1]['matches']>,
-): Promise<void> {
-  const first = cluster.groups[0] as GroupId
-  if (told.facts || told.items) await cluster.propose(first, { type: 'note_told', buyerId, ...told })
-  // Until the feature `delivered_notices` is on, only the time of a daily notice is recorded.
-  else await cluster.propose(first, { type: 'note_items_mailed', buyerId })
-}
+import { type Cluster, isBlocked, reads } from '../../state-cluster/index.ts'
 
 export function createMailSource(cluster: Cluster, places: PicturePlaces): MailSource {
   const first = (): GroupId => cluster.groups[0] as GroupId
-  const isOn = (feature: FeatureName): Promise<boolean> => hasFeature(cluster, feature)
   return {
     async refresh() {
       await Promise.all(cluster.groups.map((groupId) => cluster.readBarrier?.(groupId)))
@@ -60,13 +32,9 @@ export function createMailSource(cluster: Cluster, places: PicturePlaces): MailS
     },
     async readInvitation(saleId, bidderId) {
       const [letter, paddle, cards] = await Promise.all([
-        (await isOn('moved_dates'))
-          ? cluster.read(reads.letter, { bookId: saleId, kind: 'invitation' })
-          : undefined,
+        cluster.read(reads.letter, { bookId: saleId, kind: 'invitation' }),
         cluster.read(reads.paddle, { saleId, bidderId }),
-        (await isOn('cards'))
-          ? cluster.read(reads.savedCards, { bookId: saleId, payerIds: [bidderId] })
-          : undefined,
+        cluster.read(reads.savedCards, { bookId: saleId, payerIds: [bidderId] }),
       ])
       return { wording: letter?.wording, lacksCard: cards?.length === 0 && paddle?.linkedTo === undefined }
     },
@@ -93,11 +61,11 @@ export function createMailSource(cluster: Cluster, places: PicturePlaces): MailS
         lots.push(await cluster.read(reads.auction, { auctionId }))
       return lots.filter((lot) => lot !== undefined)
     },
-    readMatchNotice: (query) => readMatchNotice(cluster, query),
+    readMatchNotice: (query) => cluster.read(reads.matchNotice, query),
     async isSummarised({ about, atMs, recipient: buyerId }) {
       const auctionId = about as AuctionId
       const bookId = lotOfId(auctionId)?.saleId
-      if (bookId === undefined || !(await isOn('timed_sales'))) return false
+      if (bookId === undefined) return false
       return await cluster.read(reads.isWinSummarised, { bookId, auctionId, buyerId, atMs })
     },
     // A separate notifier loads the server's code only when it first needs it.
@@ -111,8 +79,7 @@ export function createMailSource(cluster: Cluster, places: PicturePlaces): MailS
       await cluster.propose(first(), { type: 'forget_warning', buyerId, position })
     },
     async noteBounce(buyerId, verdict) {
-      if (!(await isOn('one_account'))) return
-      const ofAddress = verdict === 'address_refused' && (await isOn('delivered_notices'))
+      const ofAddress = verdict === 'address_refused'
       await cluster.propose(first(), {
         type: 'note_bounce',
         buyerId,
@@ -120,12 +87,9 @@ export function createMailSource(cluster: Cluster, places: PicturePlaces): MailS
         ...(ofAddress && { ofAddress }),
       })
     },
-    async noteHistory(buyerId, { closes, matches, standings, ...history }) {
-      if (matches) return await noteMatchesTold(cluster, buyerId, matches)
-
-      const told = standings && (await isOn('own_records')) && { standings }
-      const times = closes && (await isOn('one_answer')) && { closes }
-      await cluster.propose(first(), { type: 'note_mail', buyerId, ...history, ...told, ...times })
+    async noteHistory(buyerId, { matches, ...history }) {
+      if (matches) await cluster.propose(first(), { type: 'note_told', buyerId, ...matches })
+      else await cluster.propose(first(), { type: 'note_mail', buyerId, ...history })
     },
   }
 }

@@ -2,7 +2,7 @@
 import { readPages } from '../../lib/runtime/read-pages.ts'
 import type { GroupId, SubjectId } from '../../protocol/ids.ts'
 import type { TextSource } from '../../services/notifier/index.ts'
-import { type Cluster, featureNameOf, reads } from '../../state-cluster/index.ts'
+import { type Cluster, reads } from '../../state-cluster/index.ts'
 
 export function createTextSource(cluster: Cluster): TextSource {
   return {
@@ -16,10 +16,7 @@ export function createTextSource(cluster: Cluster): TextSource {
     },
     readHistory: (buyerId) => cluster.read(reads.textHistory, { buyerId }),
     async noteHistory(buyerId, history, sent) {
-      const groupId = cluster.groups[0] as GroupId
-      const { features } = await cluster.read(reads.house, { groupId })
-      const tracked = features.map(featureNameOf).includes('right_phone') && { sent }
-      await cluster.propose(groupId, { type: 'note_texted', buyerId, history, ...tracked })
+      await cluster.propose(cluster.groups[0] as GroupId, { type: 'note_texted', buyerId, history, sent })
     },
     listWins: (bookId, buyerId) => cluster.read(reads.announcedWins, { bookId, buyerId }),
   }

@@ -62,6 +62,7 @@ export async function foundCluster(
     clock,
     groupCount: config.state.groupCount,
     lastNodeId: earlier?.nodeId,
+    holdsFloor: true,
     settings: { acceptClock: config.state.acceptClock, opensLedger: config.state.ledger },
     onMigrated: (facts) => logger.warn('data_migrated', { ...facts }),
     onProgress,
@@ -183,6 +184,7 @@ async function switchFeaturesOn(
     throw new MemberError('backup_failed', cause.message, { cause })
   })
 
+  await node.raiseFloor()
   for (const groupId of node.groups) await switchGroup(node, groupId)
   logger.warn('features_switched_on', {
     effect: 'members need all features of this version, so an older version can no longer open this data',

@@ -78,7 +78,7 @@ export interface Hello {
   readonly memberAsOf?: readonly number[]
   /** The feature numbers that a state node's or link client's version knows. Absent means none. */
   readonly features?: readonly number[]
-  /** Always true for a state node. Fallback for release 0.11.0, whose nodes otherwise forward no requests to it. */
+  /** Fallback for release 0.12.0, whose nodes still send this field. Nothing reads it. */
   readonly servesCalls?: boolean
 }
 

@@ -277,7 +277,7 @@ export const standstillAnswer: Codec<Standstill | undefined> = optional(
 const welcome = message('link welcome', {
   groups: list(groupId, groupsMax),
   members: list(member, membersMax),
-  /** Always true. Fallback for release 0.11.0, whose servers otherwise expect no keys in the feed. */
+  /** Fallback for release 0.12.0, whose nodes still send this field. Nothing reads it. */
   reportsKeys: added(flag),
 })
 export type Welcome = ValueOf<typeof welcome>

@@ -1,6 +1,5 @@
 import { describe, expect, it, vi } from 'vitest'
 import type { Command } from './core/domain.ts'
-import { exchange } from './engine/exchange/index.ts'
 import { isApplicable, mayRepeat } from './proposal-rules.ts'
 import { emptyState } from './state.ts'
 import { commandCodes } from './tables.ts'
@@ -68,28 +67,5 @@ describe('commands before they are proposed', () => {
     after.features = [4]
     expect([100, 101].map((by) => isApplicable(add(by), group))).toEqual([true, false])
     expect(isApplicable(add(101), after)).toBe(true)
-  })
-
-  it('COMPAT8: a house of before the exchange refuses all of it', () => {
-    const commands = (exchange.commands ?? []).map(({ type }) => ({ type }) as Command)
-    expect(commands.length).toBeGreaterThan(10)
-    expect(commands.some((command) => isApplicable(command, group))).toBe(false)
-  })
-
-  it('COMPAT8: a house of before the formats refuses them, what belongs to them, and nothing else', () => {
-    const at = { subject: 'ann', requestId: 'r1', auctionId: 'a1' }
-    const create = (change: object) => ({ type: 'create_auction', ...at, terms: { ...terms, ...change } })
-    const bid = { type: 'place_bid', ...at, amount: 500, kind: 'max' }
-    const isTaken = (command: object) => isApplicable(command as Command, group)
-    expect([create({}), bid].map(isTaken)).toEqual([true, true])
-    const later = [
-      create({ format: 'reverse' }),
-      create({ formatTerms: {} }),
-      { ...bid, quantity: 1 },
-      { type: 'withdraw_bid', ...at },
-      { type: 'commit_bid', ...at, commitment: 'a'.repeat(64) },
-      { type: 'reveal_bid', ...at, amount: 500, nonce: 'a'.repeat(32) },
-    ]
-    expect(later.some(isTaken)).toBe(false)
   })
 })

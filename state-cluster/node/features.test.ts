@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import type { GroupId, SubjectId } from '../../protocol/ids.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import { until } from '../../tests/support/until.ts'
 import { type Command, encodeEntry as encodeMachineEntry, entryVersion, reads } from '../machine/index.ts'
 import { readCheckpoint } from '../storage/checkpoint.ts'
@@ -12,8 +12,9 @@ import { pack } from '../storage/pack.ts'
 import { openSingleNode } from './single-node.ts'
 import { hashesOf, NodeBench } from './testing/nodes.ts'
 
-// The test brings a feature of its own.
+// The test brings one feature, which is above its floor.
 vi.mock('../machine/core/feature-numbers.ts', () => ({ featureNumbers: { test_feature: 4 } }))
+vi.mock('../../lib/wire/oldest-peer.ts', () => ({ oldestPeer: { release: '0.0.1', feature: 0 } }))
 
 const settings = { outageExtensionMinMs: 7_000, outageThresholdMs: 3_000 }
 
@@ -72,30 +73,6 @@ describe('features of a group', () => {
     for (const groupId of link.groups)
       expect((await link.read(reads.house, { groupId })).features).toEqual([4])
     await bench.close()
-  })
-
-  it('COMPAT8: a house whose exchange is off refuses it, here and over the link', async () => {
-    const market: Command = { type: 'create_market', marketId: 'm', feesTo: 'house' as SubjectId }
-    const order: Command = {
-      type: 'cancel_order',
-      subject: 'ann' as SubjectId,
-      bookId: 'm:gold',
-      session: 0,
-      number: 1,
-    }
-    const off = { ok: false, code: 'terms_invalid' }
-    const bench = new NodeBench()
-    const members = await bench.membersOf(1)
-    const node = await bench.open(1, members)
-    await until(() => node.isReady())
-    const link = await bench.link(members)
-    const [groupId] = link.groups as [GroupId]
-    for (const command of [market, order]) expect(await link.propose(groupId, command)).toEqual(off)
-    expect(await link.read(reads.markets, { groupId })).toEqual([])
-    await bench.close()
-    const cluster = await open()
-    expect(await cluster.propose(groupId, market)).toEqual(off)
-    await cluster.close()
   })
 
   it('HOUSE2: a node whose log switches on what this build does not know does not open, and says why', async () => {

@@ -186,7 +186,6 @@ export async function openNode(options: StateNodeOptions): Promise<OpenNode> {
       return node?.identities.memberAsOf ?? []
     },
     features: knownFeatures,
-    servesCalls: true,
   })
   const openNetwork = (meta: StoreMeta, timing: Timing): PeerNetwork =>
     new PeerNetwork({
@@ -527,7 +526,8 @@ export class OpenNode implements StateNode {
 
   /**
    * The features that every member's build knows. A disconnected member counts as it last announced itself, so that a
-   * dropped connection cannot make a new cluster start with every feature off. A member never seen counts as knowing none.
+   * dropped connection cannot make a new cluster start with the newest features off. A member never seen counts as knowing none,
+   * and the leader adds the floor.
    */
   get featuresOfAll(): readonly number[] {
     const others = [...this.#addresses().keys()].filter((nodeId) => nodeId !== this.nodeId)

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { GroupId } from '../../protocol/ids.ts'
 import { keptReleases, type Release, readPart, unpackFolder } from '../../tests/support/releases.ts'
 import { until } from '../../tests/support/until.ts'
-import { decodeEntry as decodeMachineEntry, rows, stateHash } from '../machine/index.ts'
+import { decodeEntry as decodeMachineEntry, floorFeatures, reads, rows, stateHash } from '../machine/index.ts'
 import { TestGroup } from '../machine/testing/test-group.ts'
 import { readCheckpoint } from '../storage/checkpoint.ts'
 import type { DataFolder } from '../storage/data-folder.ts'
@@ -27,26 +27,30 @@ interface Outcome {
   readonly error?: Error
 }
 
+type Sync = Parameters<MemoryDisk['open']>[0]
+
+const folderOn = (disk: MemoryDisk, sync?: Sync): DataFolder => ({
+  lock: async () => ({ release: async () => undefined }),
+  open: async () => disk.open(sync),
+  hasData: true,
+  setAside: () => undefined,
+  explained: (error) => error,
+})
+
+function fail(error: Error): never {
+  throw error
+}
+
 /** Starts a node on the disk, waits until a checkpoint has the whole log of `release` or the node has ended; stops it. */
-async function run(
-  release: Release,
-  disk: MemoryDisk,
-  sync?: Parameters<MemoryDisk['open']>[0],
-): Promise<Outcome> {
-  const folder: DataFolder = {
-    lock: async () => ({ release: async () => undefined }),
-    open: async () => disk.open(sync),
-    hasData: true,
-    setAside: () => undefined,
-    explained: (error) => error,
-  }
+async function run(release: Release, disk: MemoryDisk, sync?: Sync): Promise<Outcome> {
+  const folder = folderOn(disk, sync)
   let error: Error | undefined
   const onFatal = (cause: Error): void => {
     error = cause
   }
   let node: SingleNode
   try {
-    node = await openSingleNode({ dataDir: 'memory', folder, settings, onFatal })
+    node = await openSingleNode({ dataDir: 'memory', folder, settings, holdsFloor: true, onFatal })
   } catch (cause) {
     return { stateHash: '', error: cause as Error }
   }
@@ -78,6 +82,29 @@ describe.each(keptReleases())('what release $version left', (release) => {
 
   it('COMPAT1: its folder opens with the state that it had when its node was killed', async () => {
     expect(await run(release, disk.copy())).toEqual({ stateHash: release.folder.stateHash })
+  })
+
+  it('HOUSE3: its folder gets the floor before any command, but not while that is held', async () => {
+    const folder = folderOn(disk.copy())
+    const node = await openSingleNode({
+      dataDir: 'memory',
+      folder,
+      settings,
+      holdsFloor: true,
+      onFatal: fail,
+    })
+    const readFeatures = async () => (await node.read(reads.house, { groupId })).features
+    const { settings: kept, features: before } = await node.read(reads.house, { groupId })
+    const lacksFloor = before.length < floorFeatures.length
+
+    const proposed = node.propose(groupId, { type: 'configure_house', settings: kept, features: [] })
+    expect(await readFeatures()).toEqual(before)
+    if (lacksFloor) expect(node.status().groups[0]?.stateHash).toBe(release.folder.stateHash)
+
+    await node.raiseFloor()
+    expect(await readFeatures()).toEqual(floorFeatures)
+    expect(await proposed).toMatchObject({ ok: true })
+    await node.close()
   })
 
   it('COMPAT1: its log, applied from the first entry, gives that state', async () => {

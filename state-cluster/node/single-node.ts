@@ -21,6 +21,8 @@ export interface SingleNodeOptions extends HostOptions {
   readonly groupCount?: number
   /** The id of the last node of a cluster whose other nodes have left. */
   readonly lastNodeId?: number | undefined
+  /** Leaves data that lacks the floor of features as it is until `raiseFloor`, so that a backup still suits its own release. */
+  readonly holdsFloor?: boolean
   /** Called when the data of an older version has been migrated. */
   readonly onMigrated?: (facts: Migrated) => void
 }
@@ -28,6 +30,8 @@ export interface SingleNodeOptions extends HostOptions {
 export interface SingleNode extends Cluster {
   readonly clusterId: string
   readonly backupSource: BackupSource
+  /** Ends `holdsFloor`. Resolves when every group has the floor and takes commands. */
+  raiseFloor(): Promise<void>
   load(): HostLoad
   diskParts(): Promise<DiskParts>
 }
@@ -41,11 +45,18 @@ const nodeId = 1
  */
 export async function openSingleNode(options: SingleNodeOptions): Promise<SingleNode> {
   const { dataDir, onMigrated, folder = migratingFolder(dataDir, onMigrated) } = options
-  const host = await openHost({ ...options, folder }, aloneIn(options))
+  let holdsFloor = options.holdsFloor === true
+  const host = await openHost({ ...options, folder }, { ...aloneIn(options), holdsFloor: () => holdsFloor })
+
+  async function raiseFloor(): Promise<void> {
+    holdsFloor = false
+    await host.whenLeading()
+  }
+
   try {
     host.start(false)
     await host.whenLeading()
-    return Object.assign(host, { backupSource: new BackupSource(host) })
+    return Object.assign(host, { backupSource: new BackupSource(host), raiseFloor })
   } catch (error) {
     await host.close()
     // A replica that failed while it was opened gives the reason as its cause.

@@ -18,7 +18,7 @@ const idLengthMax = 128
 /** The largest encoded bid: four ids, three numbers, two versions and their type bytes. */
 export const bidBytesMax = 4 * (2 + idLengthMax) + 36
 /** The first byte of a bid that carries an arrival record. */
-export const withArrival = 0x99
+const withArrival = 0x99
 /** The first byte of a bid that also names the versions that its bidder saw. */
 const withVersions = 0x9a
 const beforeArrival = [0xc0, 0xc0, 0x93]

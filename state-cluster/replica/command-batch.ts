@@ -26,7 +26,7 @@ import {
   refusalOfNewer,
 } from '../machine/index.ts'
 import { packTogether } from '../storage/pack.ts'
-import { endOfBid, withArrival } from './bid-bytes.ts'
+import { endOfBid } from './bid-bytes.ts'
 import { commandAt } from './command-bytes.ts'
 
 /** The most commands in one batch. */
@@ -66,14 +66,9 @@ export function readBatch(
   const parts: Uint8Array[] = []
   let keptFrom = 0
   let end = batchHeaderBytes
-  /**
-   * The first bytes of the bids that were admitted. Arrivals and versions depend on features, so the first bid of each
-   * kind is fully decoded and checked.
-   */
-  const admittedKinds: unknown[] = []
   for (let place = 0; place < count; place++) {
     const bidEnd = endOfBid(bytes, end)
-    if (bidEnd > 0 && ((bytes[end] as number) < withArrival || admittedKinds.includes(bytes[end]))) {
+    if (bidEnd > 0) {
       end = bidEnd
       continue
     }
@@ -84,7 +79,6 @@ export function readBatch(
     if (isAlone && count > 1) corrupt(`${command.type} is not alone in its batch`)
     if (command !== undefined && admits(command)) {
       if (isAlone) alone = command
-      if (bidEnd > 0) admittedKinds.push(bytes[at])
       continue
     }
     const refusal = command === undefined ? refusalOfNewer(tuple) : refusalOf(command)

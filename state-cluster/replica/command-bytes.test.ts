@@ -1,11 +1,10 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { AuctionId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
-import { type Command, decodeCommand, encodeCommand, isApplicable, type PlaceBid } from '../machine/index.ts'
+import { type Command, decodeCommand, encodeCommand, type PlaceBid } from '../machine/index.ts'
 import { Stream } from '../machine/testing/streams.ts'
 import { pack, unpack } from '../storage/pack.ts'
 import { endOfBid, writeBid } from './bid-bytes.ts'
-import { batchOf, readBatch } from './command-batch.ts'
 import { commandAt, commandBytesMax, encodeForLog } from './command-bytes.ts'
 
 const bid: Command = {
@@ -139,20 +138,7 @@ describe('the bytes of a command', () => {
     expect(written).toBeGreaterThan(100)
   })
 
-  it('COMPAT8: no bid with an arrival passes by the quick way while its feature is off', () => {
-    const one = bytesOf({ ...bid, arrival })
-    expect(one).toEqual(pack(encodeCommand({ ...bid, arrival })))
-    const typesWith = (isOn: boolean) => {
-      const { bytes } = readBatch(batchOf([bytesOf(bid), one, one]), 0, (command) =>
-        isApplicable(command, { has: () => isOn }),
-      )
-      return (unpack(bytes) as unknown[]).map((tuple) => decodeCommand(tuple).type)
-    }
-    expect(typesWith(false)).toEqual(['place_bid', 'refuse_command', 'refuse_command'])
-    expect(typesWith(true)).toEqual(['place_bid', 'place_bid', 'place_bid'])
-  })
-
-  it("LINK15 and COMPAT8: a page's bid takes the quick way, once its versions may enter the log", () => {
+  it("LINK15: a page's bid takes the quick way", () => {
     const versions = [{ version: 1 }, { version: 127, conditionsVersion: 1 }]
     for (const seen of versions)
       for (const amount of [100, 2 ** 32, Number.MAX_SAFE_INTEGER]) {
@@ -164,19 +150,6 @@ describe('the bytes of a command', () => {
       }
     for (const version of [0, 128, 1.5])
       expect(writeBid(new Uint8Array(500), { ...bid, arrival, seen: { version } } as PlaceBid)).toBe(0)
-    const plain = bytesOf({ ...bid, arrival })
-    const versioned = bytesOf({ ...bid, arrival, seen: { version: 1 } })
-    const { bytes } = readBatch(
-      batchOf([plain, versioned, versioned, plain]),
-      0,
-      (command) => !('seen' in command),
-    )
-    expect((unpack(bytes) as unknown[]).map((tuple) => decodeCommand(tuple).type)).toEqual([
-      'place_bid',
-      'refuse_command',
-      'refuse_command',
-      'place_bid',
-    ])
   })
 
   it('STORE18: whatever bytes are taken for a bid decode to one, and so does what stands after them', () => {

@@ -6,8 +6,8 @@
  *
  * A new leader proposes nothing until it has applied every entry that was in its log at the election, because
  * only then does it know the last timestamp. Timestamps never decrease, except through `shift_clock`. Before
- * any client command, the leader proposes its own where needed: it enables a new group's features, opens the
- * ledger, or starts a new timeline after a restore or recovery.
+ * any client command, the leader proposes its own where needed: it switches features on, opens the
+ * ledger, and starts a new timeline after a restore or recovery.
  *
  * A bid comes in a batch from link/client/retry-queue.ts, or directly from a server in this process. Raft
  * then hands its entry to log-writer.ts on every node.
@@ -24,7 +24,7 @@ import {
   type EntryTuple,
   encodeEntry,
   entryVersion,
-  featureNumberOf,
+  floorFeatures,
   isApplicable,
   type Lane,
   laneOf,
@@ -58,6 +58,8 @@ export interface LeadingOptions {
   readonly timeline: () => string | undefined
   /** See `ReplicaPorts`. */
   readonly features: () => readonly number[]
+  /** See `ReplicaPorts`. */
+  readonly holdsFloor: () => boolean
   /** The first group records the audit events of the whole deployment. */
   readonly isFirstGroup: boolean
   readonly randomBytes: (length: number) => Uint8Array
@@ -67,8 +69,6 @@ export interface LeadingOptions {
  * How long a new leader without a synchronized clock waits for the voters' clocks before it proceeds alone.
  */
 const agreementMsMax = 1_000
-
-const ledgerFeature = featureNumberOf('ledger') ?? 0
 
 export class Leading {
   readonly pending: PendingCommands<Waiting, Reply>
@@ -116,7 +116,7 @@ export class Leading {
 
   /** Whether commands are accepted: the time is known and no initializing command is outstanding. */
   get isReady(): boolean {
-    return this.knowsTime && this.#beginning === undefined
+    return this.knowsTime && this.#beginning.length === 0
   }
 
   /** Adds a command from this process to the current iteration's batch. */
@@ -134,7 +134,7 @@ export class Leading {
   admits(command: Command): boolean {
     // A non-leader leaves the decision to the leader.
     if (!this.isLeader || this.#isApplicable(command)) return true
-    // The features of a new group are on once its first command is applied.
+    // The features that a leader begins with are on once its first entry is applied.
     if (this.isReady) return false
     throw new ClusterError(
       'unavailable',
@@ -246,22 +246,20 @@ export class Leading {
     // The initializing command needs a timestamp, and client commands must wait until it is applied.
     if (!this.knowsTime || !this.#hasTime()) return
     this.#begin()
-    if (!this.isReady) return
+    if (!this.isReady || this.#isFloorHeld) return
 
     const { group } = this.#options.applied().state
-    // Older replicas cannot read an entry that has a lane.
-    const hasLanes = group.has('bounded_entries')
     while (pending.queued.length > 0 && pending.inFlightEntriesOf(raft.term) < settings.entriesInFlightMax) {
-      if (hasLanes) pending.prefer(1 - this.#lastLane)
+      pending.prefer(1 - this.#lastLane)
       const { lane } = pending.queued[0] as Waiting
-      const batches = firstEntryOf(pending.queued, settings, hasLanes ? lane : undefined)
+      const batches = firstEntryOf(pending.queued, settings, lane)
 
       // A clock shift changes the time base, so no other entry may be in flight with it.
       const isShift = isShiftClock(batches[0])
       if (this.#isShifting || (isShift && pending.inFlightEntriesOf(raft.term) > 0)) return
 
       const atMs = this.#stampMs()
-      const bounded = hasLanes ? { lane, cuts: group.cutsIn(lane) } : undefined
+      const bounded = { lane, cuts: group.cutsIn(lane) }
       // Raft drops proposals during a leadership transfer or with too much uncommitted. They stay queued.
       if (raft.propose(entryOf(atMs, batches, bounded)) !== null) return
 
@@ -285,41 +283,58 @@ export class Leading {
     if (this.knowsTime) stampClock.correct(wallClocks.agreed(voters()))
   }
 
-  /** The initializing command that must be committed before any other, if one is needed. */
-  get #beginning(): Command | undefined {
-    const { applied, features, isFirstGroup, timeline: timelineDue } = this.#options
-    const { group, house } = applied().state
-    const timeline = timelineDue()
-    if (timeline !== undefined && timeline !== house.timeline)
-      return { type: 'begin_timeline', timeline, ...(isFirstGroup && { isAct: true as const }) }
-    if (group.lastAtMs > 0) return this.#opening(group.features)
-    const known = features()
-    return known.length === 0
-      ? undefined
-      : { type: 'configure_house', settings: house.settings, features: known }
+  /**
+   * The initializing commands, which are committed in one entry before any other. The features come first, because they decide
+   * how the outage before this entry and a restore are judged.
+   */
+  get #beginning(): readonly Command[] {
+    if (this.#isFloorHeld) return []
+    const { applied, features, isFirstGroup, randomBytes, settings } = this.#options
+    const { group, house, ledger } = applied().state
+    const commands: Command[] = []
+
+    const isNew = group.lastAtMs === 0
+    if (isNew || !this.#hasFloor) {
+      const wanted = isNew ? [...new Set([...floorFeatures, ...features()])] : floorFeatures
+      commands.push({ type: 'configure_house', settings: house.settings, features: wanted })
+    }
+
+    if (settings.opensLedger && !ledger.isOpen) {
+      this.#seed ??= Buffer.from(randomBytes(32)).toString('hex')
+      commands.push({ type: 'open_ledger', seed: this.#seed })
+    }
+
+    const timeline = this.#timelineDue
+    if (timeline !== undefined)
+      commands.push({ type: 'begin_timeline', timeline, ...(isFirstGroup && { isAct: true as const }) })
+    return commands
   }
 
-  /** The command that opens the ledger, if these features and the settings call for it. */
-  #opening(features: readonly number[]): Command | undefined {
-    const { applied, randomBytes, settings } = this.#options
-    if (applied().state.ledger.isOpen || !settings.opensLedger || !features.includes(ledgerFeature))
-      return undefined
-    this.#seed ??= Buffer.from(randomBytes(32)).toString('hex')
-    return { type: 'open_ledger', seed: this.#seed }
+  /** The timeline that a restored or recovered group has yet to begin. */
+  get #timelineDue(): string | undefined {
+    const timeline = this.#options.timeline()
+    return timeline === this.#options.applied().state.house.timeline ? undefined : timeline
+  }
+
+  /** Both lists rise, and the floor has the lowest numbers, so one comparison is enough. */
+  get #hasFloor(): boolean {
+    const { features } = this.#options.applied().state.group
+    return features[floorFeatures.length - 1] === floorFeatures.at(-1)
+  }
+
+  /** Whether the group is left as an older release wrote it, for a backup. A new or a restored group needs none. */
+  get #isFloorHeld(): boolean {
+    if (this.#hasFloor || !this.#options.holdsFloor()) return false
+    return this.#options.applied().state.group.lastAtMs > 0 && this.#timelineDue === undefined
   }
 
   #begin(): void {
     const { applied, raft } = this.#options
-    const command = this.#beginning
-    if (command === undefined || this.#beginningIndex > applied().appliedIndex) return
+    const commands = this.#beginning
+    if (commands.length === 0 || this.#beginningIndex > applied().appliedIndex) return
 
     const atMs = this.#stampMs()
-    const opening = command.type === 'configure_house' ? this.#opening(command.features) : undefined
-    const entry = encodeEntry({
-      version: entryVersion,
-      atMs,
-      commands: opening ? [command, opening] : [command],
-    })
+    const entry = encodeEntry({ version: entryVersion, atMs, commands })
 
     // Raft drops the proposal during a leadership transfer. The next leader proposes it again.
     if (raft.propose(pack(entry)) !== null) return
@@ -360,19 +375,19 @@ const isShiftClock = (batch: CommandBatch | undefined): boolean => batch?.alone?
 
 /**
  * Picks the batches for the next entry from the front of the queue: at least one, as many as fit, and all
- * from `lane` if it is given. A `shift_clock` command gets its own entry, because the entries before and
+ * from `lane`. A `shift_clock` command gets its own entry, because the entries before and
  * after it are timestamped on different time bases.
  */
 function firstEntryOf(
   queued: readonly Waiting[],
   { commandsPerEntryMax, entryBytesMax }: ReplicaSettings,
-  lane: Lane | undefined,
+  lane: Lane,
 ): readonly Waiting[] {
   let taken = 0
   let commands = 0
   let bytes = 0
   for (const batch of queued) {
-    if (lane !== undefined && batch.lane !== lane) break
+    if (batch.lane !== lane) break
     commands += batch.count
     bytes += batch.byteLength
     const fits = commands <= commandsPerEntryMax && bytes <= entryBytesMax && !isShiftClock(batch)

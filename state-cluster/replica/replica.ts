@@ -203,6 +203,7 @@ export class Replica {
       applied,
       timeline: () => ports.timeline?.(),
       features: ports.features ?? (() => knownFeatures),
+      holdsFloor: ports.holdsFloor ?? (() => false),
       isFirstGroup: groupId === 0,
       randomBytes: timing.randomBytes,
     })

@@ -43,8 +43,10 @@ export interface ReplicaPorts {
   readonly wallClocks?: WallClocks
   /** The timeline that the state must be in before commands are accepted. Default: the current one. */
   readonly timeline?: () => string | undefined
-  /** The features that a new group starts with, which all members must know. Default: all in this build. */
+  /** The features that a new group starts with besides the floor. All members must know them. Default: all in this build. */
   readonly features?: () => readonly number[]
+  /** While this is true, a group that lacks the floor can be read and backed up, but its commands wait. Default: false. */
+  readonly holdsFloor?: () => boolean
   /** Receives infrequent events, for metrics and logs. */
   readonly onRare?: (event: RareEvent) => void
   /** Called with the trace contexts of traced requests when they are applied. */
@@ -97,7 +99,7 @@ export interface ReplicaSettings {
   readonly checkpointPieceRows: number
   /** Lets a sole voter start even if its wall clock is implausible. Default false. */
   readonly acceptClock: boolean
-  /** Whether a leader opens the ledger once the feature is on. An open ledger stays open. Default true. */
+  /** Whether a leader opens the ledger. An open ledger stays open. Default true. */
   readonly opensLedger: boolean
 }
 

@@ -26,9 +26,7 @@ import {
   type ClusterProcess,
   type ConfigureHouse,
   featureNameOf,
-  featureNumberOf,
   type HouseView,
-  isApplicable,
   knownFeatures,
   type Reply,
   reads,
@@ -52,9 +50,6 @@ const namesMax = 20
 
 /** An empty string removes one of these settings. */
 const textFields = [...issuerFields, ...siteFields, 'receiptWording', 'publicContact'] as const
-
-const organisationNotEnabled =
-  'these settings need a feature that is not enabled yet: first run `martillo house configure --upgrade` on its own'
 
 export async function showHouse(cluster: Groups): Promise<HttpAnswer> {
   const { body, version } = await houseOf(cluster)
@@ -100,19 +95,11 @@ export async function configureHouse(
         ...(at === 0 && { by }),
       },
     }))
-    if (changes.some(({ command }, at) => !isEnabled(command, before[at]?.view)))
-      return problemAnswer('terms_invalid', { detail: organisationNotEnabled })
     const outcome = await changeHouse(cluster, changes, isMade)
     if (outcome.answer !== undefined) return outcome.answer
     isMade = outcome.isMade
   }
   return problemAnswer('overloaded', { detail: 'another request is changing the settings; try again' })
-}
-
-function isEnabled(command: ConfigureHouse, view: HouseView | undefined): boolean {
-  return isApplicable(command, {
-    has: (name) => view?.features.includes(featureNumberOf(name) ?? 0) === true,
-  })
 }
 
 /**

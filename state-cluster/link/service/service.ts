@@ -177,10 +177,7 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
 
   #greet(session: LinkSession): void {
     const { groups } = this.#backend
-    session.push(
-      frameKinds.linkWelcome,
-      encodeWelcome({ groups, members: this.#backend.members(), reportsKeys: true }),
-    )
+    session.push(frameKinds.linkWelcome, encodeWelcome({ groups, members: this.#backend.members() }))
     for (const groupId of groups) session.push(frameKinds.linkLeader, this.#encodeLeader(groupId))
   }
 

@@ -8,11 +8,11 @@
  */
 import { type Shape, type Variant, type VariantOf, variant } from '../../../lib/wire/codec.ts'
 import type { CommandDefinition, RequestRules } from './domain.ts'
-import type { FeatureName } from './features.ts'
+import type { NewFeatureName } from './features.ts'
 
 export interface CommandRules<C extends Typed> extends Omit<CommandDefinition<C>, keyof Variant | 'feature'> {
   /** A function if a later feature added a field. It returns the newest feature that the command needs. */
-  readonly feature?: FeatureName | ((command: C) => FeatureName | undefined)
+  readonly feature?: NewFeatureName | ((command: C) => NewFeatureName | undefined)
 }
 
 interface Typed {

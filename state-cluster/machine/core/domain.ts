@@ -11,7 +11,7 @@
 import { type Plain, type RecordOf, record, type Shape, type Variant } from '../../../lib/wire/codec.ts'
 import type { AuctionId, ServerId, SubjectId } from '../../../protocol/ids.ts'
 import type { Changes, Row, Stored } from './changes.ts'
-import type { FeatureName } from './features.ts'
+import type { FeatureName, NewFeatureName } from './features.ts'
 import type { Group, Lane } from './group.ts'
 import type { Limits } from './limits.ts'
 import type { Lanes } from './plain.ts'
@@ -266,7 +266,7 @@ export interface CommandDefinition<C extends { readonly type: string } = Command
   /** Whether `apply` can compute it in this build; a leader refuses any other. Absent: always. */
   isComputable?(command: C): boolean
   /** The feature that introduced this command or one of its fields. The command is refused until it is on. */
-  feature?(command: C): FeatureName | undefined
+  feature?(command: C): NewFeatureName | undefined
   /** The deduplication rules of a command that has a request id. */
   readonly request?: RequestRules<C>
   /**

@@ -16,7 +16,7 @@ import type { ApplyContext, Reply } from '../../core/domain.ts'
 import { refuse, refuseMissing } from '../../core/refuse.ts'
 import { requested, resent } from '../../core/requested.ts'
 import { refuseOtherMultiplier, refuseUnseen } from './binding.ts'
-import { type BuyNow, featureOfSeen, seen } from './commands.ts'
+import { type BuyNow, seen } from './commands.ts'
 import { sell } from './lifecycle.ts'
 import { acceptedReply, recordBid, refuseUnlessBiddable } from './place-bid.ts'
 import { buyNowRequest } from './requests.ts'
@@ -32,7 +32,6 @@ export const buyNowCommand = declareCommand('buy_now', 66, {
   ...resent,
   seen,
 }).as({
-  feature: ({ seen }) => featureOfSeen(seen),
   request: buyNowRequest,
   run: notingOwnBid(buyNow),
 })

@@ -30,7 +30,6 @@ import {
 import type { OwnTerms } from '../../../../protocol/auctions/formats.ts'
 import type { AuctionId, RequestId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import type { CommandOf } from '../../core/domain.ts'
-import type { FeatureName } from '../../core/features.ts'
 import { requested, resent } from '../../core/requested.ts'
 import { reason } from '../house/acts.ts'
 import { increments } from '../house/increments.ts'
@@ -139,20 +138,6 @@ export type AuctionTerms = ValueOf<typeof auctionTerms>
 export const usesTimedSales = (terms: { readonly [Name in keyof AuctionTerms]?: unknown }): boolean =>
   terms.closingGroup !== undefined || terms.multiplier !== undefined
 
-/** The feature that must be on before these terms are accepted. A plain English auction needs none. */
-export function featureOfTerms({
-  format,
-  formatTerms,
-  hidesReserve,
-  isLive,
-  lotTerms,
-}: AuctionTerms): FeatureName | undefined {
-  if (isLive) return 'sale_day'
-  if (lotTerms !== undefined) return 'sales'
-  const isOfBefore = format === 'english' && formatTerms === undefined && hidesReserve === undefined
-  return isOfBefore ? undefined : 'auction_formats'
-}
-
 /** Headings with their texts, sorted by heading. Only staff see them (sales/drafts/private-fields.ts). */
 export const privateFields = list(pair(text(), text()))
 export type PrivateFields = ValueOf<typeof privateFields>
@@ -171,9 +156,6 @@ export type Arrival = ValueOf<typeof arrival>
 
 /** What the bidder saw of the lot. binding.ts compares it with the lot as it is. */
 export const seen = added(seenTerms)
-
-export const featureOfSeen = (terms: SeenTerms | undefined): FeatureName | undefined =>
-  terms && (terms.multiplier === undefined ? 'catalogue' : 'timed_sales')
 
 export interface PlaceBid {
   readonly type: 'place_bid'

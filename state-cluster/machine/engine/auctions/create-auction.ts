@@ -16,20 +16,13 @@
 
 import { added, count, id, word } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, ServerId } from '../../../../protocol/ids.ts'
-import { hasLotPrefix, lotOfId } from '../../../../protocol/sales/lots.ts'
 import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext, DomainState, Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
 import { requested, resent } from '../../core/requested.ts'
 import { publishCreation } from '../house/acts.ts'
 import type { Auction } from './auction.ts'
-import {
-  auctionTerms,
-  type CreateAuction,
-  featureOfTerms,
-  privateFields,
-  usesTimedSales,
-} from './commands.ts'
+import { auctionTerms, type CreateAuction, privateFields } from './commands.ts'
 import { isWithdrawnLot } from './edits/plan-edit.ts'
 import { formatOf } from './formats/registry.ts'
 import { addAuction, hasCapacity } from './new-auction.ts'
@@ -57,15 +50,6 @@ export const createAuctionCommand = declareCommand('create_auction', 64, {
   /** The sender's role, if they add a lot to a sale that someone else created. The lot belongs to that seller. */
   staffRole: added(word({ operator: 1, seller: 2 })),
 }).as({
-  feature({ auctionId, closesAtMs, private: fields, staffRole, terms }) {
-    if (usesTimedSales(terms)) return 'timed_sales'
-    if (terms.chargeClass !== undefined) return 'customer_accounts'
-    if (terms.section !== undefined) return 'whole_gala'
-    if (hasLotPrefix(lotOfId(auctionId)?.number)) return 'working_lists'
-    return terms.isLive || (fields ?? closesAtMs ?? staffRole) === undefined
-      ? featureOfTerms(terms)
-      : 'catalogue'
-  },
   // An unknown format may come from a newer release.
   isComputable: ({ terms }) => formatOf(terms.format) !== undefined,
   request: createAuctionRequest,

@@ -83,14 +83,6 @@ const withEachBid = { isReplaceable: true, isDroppable: true }
 const placeBidCommand = defineCommand(placeBidFields, {
   run: notingOwnBid(placeBid),
   request: placeBidRequest,
-  feature({ arrival, mustNotLower, quantity, seen }) {
-    if (seen?.multiplier !== undefined) return 'timed_sales'
-    if (mustNotLower) return 'sale_day'
-    if (seen !== undefined) return 'catalogue'
-    // Every release that has the feature `ledger` also supports quantities.
-    if (arrival !== undefined) return 'ledger'
-    return quantity === undefined ? undefined : 'auction_formats'
-  },
 })
 
 const commands = [

@@ -34,7 +34,6 @@ export const withdrawBidCommand = declareCommand('withdraw_bid', 72, {
   /** Withdraws only the bid at this price. If absent, all of the bidder's bids are withdrawn. */
   amount: added(number),
 }).as({
-  feature: 'auction_formats',
   request: withdrawBidRequest,
   run(context, { amount, auctionId, subject }) {
     const auction = context.state.auctions.get(auctionId)

@@ -42,11 +42,6 @@ const changeBuyerCommand = declareCommand('change_buyer', 37, {
   listsPhone: added(mark),
   ...warningRequest,
 }).as({
-  feature({ doorChange, keepsVerified, listsPhone, seat, warns }) {
-    if (warns) return 'delivered_notices'
-    if (listsPhone) return 'right_phone'
-    return doorChange ? 'one_answer' : seat || keepsVerified ? 'working_lists' : 'people'
-  },
   mayRepeat: true,
   run(context, command) {
     const { state } = context
@@ -81,7 +76,6 @@ const changeBuyerCommand = declareCommand('change_buyer', 37, {
 
 /** Protects the buyer from eviction and expiry. Idempotent. */
 const keepBuyerCommand = declareCommand('keep_buyer', 38, { buyerId: id<SubjectId>() }).as({
-  feature: 'people',
   mayRepeat: true,
   run({ state }, { buyerId }) {
     const buyer = state.buyers.get(buyerId)
@@ -96,7 +90,6 @@ const watchLotCommand = declareCommand('watch_lot', 41, {
   auctionId: id<AuctionId>(),
   isWatching: flag,
 }).as({
-  feature: 'people',
   mayRepeat: true,
   run({ state }, { auctionId, buyerId, isWatching }) {
     const { buyers, limits } = state

@@ -44,7 +44,6 @@ const queueMailCommand = declareCommand('queue_mail', 46, {
   /** The sale of an invitation or a statement, the lot that closes, the invoice or the offer. It may be in another group. */
   about: optional(id()),
 }).as({
-  feature: ({ kind }) => (kind === 'INVITATION' || kind === 'CLOSING_SOON' ? 'people' : 'invoices'),
   mayRepeat: true,
   run(context, { about, buyerId, kind, serverId }) {
     const { buyers, group } = context.state
@@ -62,7 +61,6 @@ const noteMailCommand = declareCommand('note_mail', 47, {
   buyerId: id<SubjectId>(),
   ...mailHistoryFields,
 }).as({
-  feature: ({ closes, standings }) => (closes ? 'one_answer' : standings ? 'own_records' : 'people'),
   mayRepeat: true,
   run({ state }, { buyerId, closes, closing, outbid, standings }) {
     const buyer = state.buyers.getPresent(buyerId)

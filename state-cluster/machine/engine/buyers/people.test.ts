@@ -5,7 +5,6 @@ import type { Row } from '../../core/changes.ts'
 import type { Command } from '../../core/domain.ts'
 import { limits } from '../../core/limits.ts'
 import type { ReadSource } from '../../core/read.ts'
-import { isApplicable } from '../../proposal-rules.ts'
 import { reads } from '../../reads.ts'
 import { rows, stateHash, takeDirty } from '../../state.ts'
 import { PeopleStream } from '../../testing/people.ts'
@@ -94,29 +93,6 @@ describe('contact details', () => {
     one.signIn()
     const elsewhere = [one.events, one.outbox(), [...rows(one.state)].filter(({ key }) => key !== 'ann')]
     expect(JSON.stringify(elsewhere)).not.toMatch(/example\.org|555 0100/)
-  })
-
-  it('BUYER8: the new commands and fields wait for the feature', () => {
-    const before = { has: (name: string) => name !== 'people' }
-    const applies = (command: object) => isApplicable(command as Command, before)
-    for (const type of ['register_buyer', 'remove_buyer', 'set_endpoint'])
-      expect(applies({ type })).toBe(true)
-    for (const command of [
-      { type: 'register_buyer', phone: '' },
-      { type: 'register_buyer', byStaff: true },
-      { type: 'register_buyer', tokenIssuedAtMs: 1 },
-      { type: 'set_endpoint', tokenIssuedAtMs: 1 },
-      { type: 'remove_buyer', retainsDetails: true },
-      ...[
-        'change_buyer',
-        'keep_buyer',
-        'set_sign_in_code',
-        'try_sign_in_code',
-        'watch_lot',
-        'finish_erasure',
-      ].map((type) => ({ type })),
-    ])
-      expect(applies(command), JSON.stringify(command)).toBe(false)
   })
 
   it('BUYER8: staff vouch only for the address that they saw, and stop managing a guest who signs in', () => {

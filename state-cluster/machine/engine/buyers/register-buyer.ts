@@ -51,11 +51,6 @@ export const registerBuyerCommand = declareCommand('register_buyer', 32, {
   isSellersEntry: added(mark),
   ...warningRequest,
 }).as({
-  feature(command) {
-    if (command.warns) return 'delivered_notices'
-    if (command.isSellersEntry) return 'own_records'
-    return hasPeopleFields(command) || command.tokenIssuedAtMs !== undefined ? 'people' : undefined
-  },
   /** Deduplication rules for registrations. The buyer's row remembers the latest request that registered it. */
   request: {
     content(command) {

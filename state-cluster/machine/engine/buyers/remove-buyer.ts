@@ -21,7 +21,6 @@ const removeBuyerCommand = declareCommand('remove_buyer', 33, {
   /** Retains the name and contact details, for collecting an unpaid purchase only, until `finish_erasure`. */
   retainsDetails: added(mark),
 }).as({
-  feature: ({ retainsDetails }) => (retainsDetails ? 'people' : undefined),
   mayRepeat: true,
   run({ state: { buyers, group } }, command) {
     const buyer = buyers.get(buyers.resolve(command.buyerId))
@@ -48,7 +47,6 @@ const removeBuyerCommand = declareCommand('remove_buyer', 33, {
 
 /** Forgets the details that `remove_buyer` retained. A buyer who has registered again stays. Idempotent. */
 const finishErasureCommand = declareCommand('finish_erasure', 42, { buyerId: id<SubjectId>() }).as({
-  feature: 'people',
   mayRepeat: true,
   run({ state: { buyers } }, { buyerId }) {
     const buyer = buyers.get(buyerId)

@@ -35,10 +35,6 @@ const setEndpointCommand = declareCommand('set_endpoint', 35, {
   linkIssuer: added(id<SubjectId>()),
   way: added(wayCodec),
 }).as({
-  feature({ linkIssuer, tokenIssuedAtMs, way }) {
-    if ((linkIssuer ?? way) !== undefined) return 'right_phone'
-    return tokenIssuedAtMs === undefined ? 'webhook_endpoints' : 'people'
-  },
   mayRepeat: true,
   run(context, command) {
     const { atMs, state } = context
@@ -80,7 +76,6 @@ const removeEndpointCommand = declareCommand('remove_endpoint', 36, {
   buyerId: id<SubjectId>(),
   endpointId: text(),
 }).as({
-  feature: 'webhook_endpoints',
   mayRepeat: true,
   run(context, command) {
     const buyer = context.state.buyers.getPresent(command.buyerId)
@@ -100,7 +95,6 @@ const notePushCommand = declareCommand('note_push', 43, {
   endpointId: text(),
   word: pushedWordCodec,
 }).as({
-  feature: 'right_phone',
   mayRepeat: true,
   run({ state: { buyers } }, { buyerId, endpointId, word }) {
     const buyer = buyers.getPresent(buyerId)

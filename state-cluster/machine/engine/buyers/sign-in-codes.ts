@@ -30,7 +30,6 @@ const setSignInCodeCommand = declareCommand('set_sign_in_code', 39, {
   /** The code also reaches the member of staff who was invited with this address. */
   forStaff: added(flag),
 }).as({
-  feature: ({ forStaff }) => (forStaff === undefined ? 'people' : 'payment_modes'),
   mayRepeat: true,
   run(context, { codeHash, email, forStaff }) {
     const { state } = context
@@ -136,7 +135,6 @@ const trySignInCodeCommand = declareCommand('try_sign_in_code', 40, {
   /** The subject of a valid token that came with the code. */
   callerId: optional(id<SubjectId>()),
 }).as({
-  feature: 'people',
   mayRepeat: true,
   run(context, command) {
     const { state } = context

@@ -49,8 +49,8 @@ declare module '../../core/domain.ts' {
   }
 }
 
-/** The feature and lane of every exchange command. */
-const ofExchange = { feature: () => 'exchange' as const, lane: 1 } as const
+/** The lane of every exchange command. */
+const ofExchange = { lane: 1 } as const
 const mayRepeat = { ...ofExchange, mayRepeat: true } as const
 // No command here has a request id, so no rejection is remembered. The auction domain defines
 // `quantity_invalid`.

@@ -63,18 +63,6 @@ export const configureHouseCommand = declareCommand('configure_house', 16, {
   expected: optional(text(64)),
   by: optional(sender),
 }).as({
-  feature: ({ settings }) => {
-    if (settings.publicContact !== undefined) return 'timed_sales'
-    if (settings.recoveryMs !== undefined) return 'fair_closes'
-    if (settings.paymentDays !== undefined) return 'customer_accounts'
-    if ((settings.organisationKind ?? settings.paperSize ?? settings.receiptWording) !== undefined)
-      return 'whole_gala'
-    if ((settings.logo ?? settings.colour ?? settings.currency) !== undefined) return 'sale_day'
-    const { address, taxId, contactEmail, paymentInstructions } = settings
-    if ((address ?? taxId ?? contactEmail ?? paymentInstructions) !== undefined) return 'invoices'
-    const { organisationName, timeZone, requiredContact } = settings
-    return (organisationName ?? timeZone ?? requiredContact) === undefined ? undefined : 'people'
-  },
   isComputable: ({ features }) => features.every((feature) => knownFeatures.includes(feature)),
   run(context, command) {
     const { changes, group, house, limits: within } = context.state

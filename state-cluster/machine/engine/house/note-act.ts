@@ -9,11 +9,9 @@
 import { added, mark } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { declareCommand } from '../../core/command.ts'
-import type { CommandOf, DomainState } from '../../core/domain.ts'
+import type { DomainState } from '../../core/domain.ts'
 import { keys } from '../../core/keys.ts'
 import { actFields, publishAct } from './acts.ts'
-
-type NoteAct = CommandOf<'note_act'>
 
 /** The operators' ids that are remembered. They are stored in one row, and the oldest gives way. */
 const operatorIdsMax = 1_000
@@ -24,7 +22,6 @@ export const noteActCommand = declareCommand('note_act', 20, {
   /** With `issue_token`: the token of `object` has the role `operator`. */
   isForOperator: added(mark),
 }).as({
-  feature: featureOfAct,
   run(context, { type: _, isForOperator, ...act }) {
     publishAct(context, act)
     if (act.act === 'issue_token' && context.state.group.has('independent_sellers')) {
@@ -41,11 +38,4 @@ function noteOperator({ changes, house }: DomainState, subject: SubjectId | unde
   house.operatorIds = [...operatorIds, subject].slice(-operatorIdsMax)
   changes.touchQuietly(house)
   changes.keys.add(keys.access)
-}
-
-function featureOfAct(act: NoteAct): 'independent_sellers' | 'staff_jobs' | undefined {
-  const { amounts, fields, home, isForOperator, person, role } = act
-  if (isForOperator) return 'independent_sellers'
-  const hasDetails = (amounts ?? fields ?? home ?? person) !== undefined
-  return hasDetails || role === 'auditor' || role === 'bookkeeper' ? 'staff_jobs' : undefined
 }

@@ -28,7 +28,6 @@ export const revokeTokensCommand = declareCommand('revoke_tokens', 18, {
   /** Absent for a revocation. The other kinds leave the sessions that the subject handed out. */
   kind: added(signOutKind),
 }).as({
-  feature: ({ kind }) => kind && 'own_records',
   mayRepeat: true,
   run(context, { by, kind = 'revocation', subject, type, untilMs }) {
     const { buyers, changes, group, house } = context.state

@@ -54,7 +54,6 @@ export const writeSharedRecordCommand = declareCommand('write_shared_record', 22
   expected: count,
   sealed,
 }).as({
-  feature: 'members',
   mayRepeat: true,
   run({ state: { changes, sharedRecord } }, command) {
     const isRepeat = sharedRecord.version === command.expected + 1 && sharedRecord.sealed === command.sealed

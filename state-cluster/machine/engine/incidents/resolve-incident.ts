@@ -25,7 +25,6 @@ export const resolveIncidentCommand = declareCommand('resolve_incident', 353, {
   by: sender,
   role: word({ operator: 1, seller: 2 }),
 }).as({
-  feature: 'incidents',
   mayRepeat: true,
   run(context, { by, closes, id, role }) {
     const { state } = context

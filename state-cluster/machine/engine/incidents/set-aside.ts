@@ -31,7 +31,6 @@ export const setAsideCommand = declareCommand('set_aside', 352, {
   /** The failed command as the entry held it, for diagnosis. It is never decoded. */
   original: any,
 }).as({
-  feature: 'incidents',
   run(context, command) {
     const { atMs, state } = context
     const { type: _type, original: _original, pauses, request: requestId, ...facts } = command

@@ -54,7 +54,6 @@ export class LedgerOpening extends Stored {
 }
 
 export const openLedgerCommand = declareCommand('open_ledger', 176, { seed }).as({
-  feature: 'ledger',
   mayRepeat: true,
   run({ state }, command) {
     const { changes, group, ledger } = state

@@ -22,7 +22,6 @@ export const acknowledgePositionsCommand = declareCommand('acknowledge_positions
   /** The server is the member that delivers, so the entries may be those of any server. */
   ofAll: added(mark),
 }).as({
-  feature: ({ ofAll }) => ofAll && 'members',
   mayRepeat: true,
   run(context, command) {
     const { outbox, servers } = context.state

@@ -58,13 +58,6 @@ export const conductCommand = declareCommand('conduct', 49, {
   /** The `missing` bidders of the last reply who have reached this server. */
   returned: added(movingBidders),
 }).as({
-  feature(command) {
-    if (command.bidders ?? command.hasStalled ?? command.lossElsewhere ?? command.returned)
-      return 'unreachable'
-    if (command.visitedAtMs !== undefined) return 'unseen_closes'
-    if (command.service ?? command.sentAway ?? command.arrived) return 'served_closes'
-    return command.hasClients && 'fair_closes'
-  },
   mayRepeat: true,
   run: conduct,
 })

@@ -50,10 +50,6 @@ export const reportLostBiddersCommand = declareCommand('report_lost_bidders', 62
   /** The seller is not independent, so the loss holds the lots of every sale. */
   holdsAll: added(mark),
 }).as({
-  feature({ awaitsVisitor, hashes, holdsAll }) {
-    if (hashes ?? holdsAll) return 'unreachable'
-    return awaitsVisitor ? 'unseen_closes' : 'interruptions'
-  },
   mayRepeat: true,
   run: reportLostBidders,
 })

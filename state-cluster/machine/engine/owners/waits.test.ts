@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest'
 import type { ServerId } from '../../../../protocol/ids.ts'
 import type { CommandOf } from '../../core/domain.ts'
 import { limits } from '../../core/limits.ts'
-import { isApplicable } from '../../proposal-rules.ts'
 import { stateHash } from '../../state.ts'
 import { lot, Room } from '../../testing/room.ts'
 import { startMs } from '../../testing/sale.ts'
@@ -114,14 +113,6 @@ describe('a server that is not serving', () => {
     })
     expect(sale.runUntil(19_000, { service: 'busy' }).stop('s2', [1]).runUntil(20_000).read()).toEqual(onTime)
   })
-
-  it.each<Report>([{ service: 'serving' }, { arrived: [] }, { sentAway: { bidders: [], withinMs: 0 } }])(
-    'COMPAT8: the report %j needs its feature',
-    (report) => {
-      const heartbeat = { type: 'conduct', serverId: 's1' as ServerId, epoch: 1, ...report } as const
-      expect(isApplicable(heartbeat, { has: (feature) => feature !== 'served_closes' })).toBe(false)
-    },
-  )
 })
 
 describe('a server that stalls', () => {

@@ -15,7 +15,6 @@ import type { Domain } from '../../core/domain.ts'
 const contextLength = 55
 
 const markTraceCommand = declareCommand('mark_trace', 160, { trace: text(contextLength) }).as({
-  feature: 'traces',
   mayRepeat: true,
   run(context, { trace }) {
     context.followNext(trace)

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { RequestId, SubjectId } from '../../../../protocol/ids.ts'
 import type { Command } from '../../core/domain.ts'
-import { isApplicable } from '../../proposal-rules.ts'
 import { Sale } from '../../testing/sale.ts'
 
 const traceOf = (digit: string): string => `00-${digit.repeat(32)}-${digit.repeat(16)}-01`
@@ -48,12 +47,5 @@ describe('traces', () => {
     ])
     one.group.restart()
     expect(tracesIn(one)).toEqual(kept)
-  })
-
-  it('TRACE3: a house in which not every process knows them has none', () => {
-    const { group } = sale().state
-    expect(isApplicable(mark('1'), group)).toBe(true)
-    group.features = []
-    expect(isApplicable(mark('1'), group)).toBe(false)
   })
 })

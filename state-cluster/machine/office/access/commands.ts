@@ -47,10 +47,6 @@ const addStaffCommand = declareCommand('add_staff', 208, {
   by: sender,
   hasDefaultRole: added(mark),
 }).as({
-  feature({ hasDefaultRole, role }) {
-    if (hasDefaultRole || role === 'volunteer') return 'own_records'
-    return role === 'bookkeeper' ? 'staff_jobs' : 'people'
-  },
   mayRepeat: true,
   run(context, { type: act, by, ...member }) {
     const { access, changes, limits } = context.state
@@ -70,7 +66,6 @@ const addStaffCommand = declareCommand('add_staff', 208, {
 })
 
 const removeStaffCommand = declareCommand('remove_staff', 209, { id: id<SubjectId>(), by: sender }).as({
-  feature: 'people',
   mayRepeat: true,
   run(context, { type: act, by, id }) {
     const { access, changes, group, limits } = context.state
@@ -88,8 +83,6 @@ const removeStaffCommand = declareCommand('remove_staff', 209, { id: id<SubjectI
 
 /** A new link replaces the holder's previous one. */
 const addSignInLinkCommand = declareCommand('add_sign_in_link', 210, linkFields).as({
-  feature: ({ roles, saleId }) =>
-    saleId !== undefined || roles.includes('bookkeeper') ? 'staff_jobs' : 'people',
   run(context, { type: act, ...link }) {
     const { access, changes } = context.state
     const others = access.links.filter(
@@ -121,7 +114,6 @@ const addSignInLinkCommand = declareCommand('add_sign_in_link', 210, linkFields)
 })
 
 const useSignInLinkCommand = declareCommand('use_sign_in_link', 211, { hash: text(64) }).as({
-  feature: 'people',
   run(context, { type: act, hash }) {
     const { access, changes } = context.state
     const link = access.links.find((other) => other.hash === hash)
@@ -143,7 +135,6 @@ const revokeLinksCommand = declareCommand('revoke_links', 213, {
   /** Revokes the links of this check-in instead, whoever issued them. */
   ofCheckIn: added(checkIn),
 }).as({
-  feature: ({ ofCheckIn }) => (ofCheckIn ? 'one_account' : 'staff_jobs'),
   run(context, { type: act, by, issuer, ofCheckIn }) {
     if (ofCheckIn !== undefined) return revokeCheckInLinks(context, ofCheckIn)
     const { access } = context.state

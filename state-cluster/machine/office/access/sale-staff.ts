@@ -26,7 +26,6 @@ export const setSaleStaffCommand = declareCommand('set_sale_staff', 212, {
   jobs: jobList,
   ...resent,
 }).as({
-  feature: 'staff_jobs',
   // An old retry must not give back a job that was taken away since.
   request: runOnce(({ jobs, saleId, staffId }) => [saleId, staffId, jobList.encode(jobs)]),
   run(context, command) {

@@ -2,7 +2,7 @@
  * What all commands on a book share: their first fields, their deduplication and the check of the sender.
  *
  *   export const payInvoiceCommand = declareBookCommand('pay_invoice', 257, { invoiceId: recordId, amount: count })
- *     .inBook(withStaffBook, { feature: 'invoices', run(context, book, command) {…} })
+ *     .inBook(withStaffBook, { run(context, book, command) {…} })
  *
  * Do not name a field `auctionId`, unless the command reads that auction: it is then paced like others on the archive.
  */
@@ -26,8 +26,7 @@ type OnBook = RecordOf<typeof onBook & typeof resent>
 
 type WithBook<C> = (context: ApplyContext, command: C, use: (book: Book) => Reply) => Reply
 
-interface BookRules<C extends { readonly type: string }> {
-  readonly feature: NonNullable<CommandRules<C>['feature']>
+interface BookRules<C extends { readonly type: string }> extends Pick<CommandRules<C>, 'feature'> {
   /** The fields that the server looks up, in which a retry may differ. */
   readonly ignored?: readonly (keyof C & string)[]
 }

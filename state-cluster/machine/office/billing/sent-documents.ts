@@ -121,7 +121,6 @@ export const noteSentCommand = declareCommand('note_sent', 265, {
   invoiceIds: list(recordId, payersPerIssue),
   consignorId: optional(id<SubjectId>()),
 }).as({
-  feature: 'corrections',
   mayRepeat: true,
   run: noteSent,
 })

@@ -47,10 +47,6 @@ const beginCopyCommand = declareCommand('begin_copy', 672, {
     items: list(record('item', itemShape)),
   }),
 }).as({
-  feature({ terms }) {
-    if (terms.showsAdvanceBids !== undefined) return 'advance_bids'
-    return terms.showsCollection === undefined ? 'whole_gala' : 'public_pickup'
-  },
   mayRepeat: true,
   run(context, command) {
     const { books, limits, sales } = context.state
@@ -78,7 +74,6 @@ const beginCopyCommand = declareCommand('begin_copy', 672, {
 
 /** Leaves existing paddles alone. Saved cards and accepted conditions belong to one sale, so guests give them again. */
 const copyPaddlesCommand = declareCommand('copy_paddles', 673, { saleId, paddles: copiedPaddles }).as({
-  feature: 'whole_gala',
   mayRepeat: true,
   run(context, { paddles, saleId }) {
     const { state } = context

@@ -20,7 +20,7 @@ import { compact } from '../../core/compact.ts'
 import type { ApplyContext, CommandOf, DomainState, Reply } from '../../core/domain.ts'
 import { refuse, refuseState } from '../../core/refuse.ts'
 import type { Auction } from '../../engine/auctions/auction.ts'
-import { auctionTerms, privateFields, usesTimedSales } from '../../engine/auctions/commands.ts'
+import { auctionTerms, privateFields } from '../../engine/auctions/commands.ts'
 import { createAuction } from '../../engine/auctions/create-auction.ts'
 import { lotFault } from '../../engine/auctions/sales/lots.ts'
 import type { Sale } from '../../engine/auctions/sales/sales.ts'
@@ -60,7 +60,6 @@ const releaseLotCommand = declareCommand('release_lot', 674, {
   moveId,
   to: optional(saleId),
 }).as({
-  feature: 'customer_accounts',
   mayRepeat: true,
   run(context, command) {
     const { auctionId: lotId, moveId, sender, to } = command
@@ -91,10 +90,6 @@ const receiveLotCommand = declareCommand('receive_lot', 675, {
   /** Why staff hold the lot in its old sale. */
   holdReason: added(text()),
 }).as({
-  feature({ holdReason, terms }) {
-    if (holdReason !== undefined) return 'lasting_holds'
-    return usesTimedSales(terms) ? 'timed_sales' : 'whole_gala'
-  },
   mayRepeat: true,
   run(context, command) {
     const { from, holdReason, moveId, saleId } = command
@@ -154,7 +149,6 @@ export function isDeleted({ auctions, sales }: DomainState, lotId: AuctionId | u
 
 /** Gives up a lot that is a draft, withdrawn or unsold. If the lot has not arrived yet, it never will. */
 const recallLotCommand = declareCommand('recall_lot', 676, { saleId, sender, moveId, from: lotId }).as({
-  feature: 'customer_accounts',
   mayRepeat: true,
   run(context, { from, moveId, saleId, sender }) {
     const { state } = context
@@ -183,7 +177,6 @@ const recallLotCommand = declareCommand('recall_lot', 676, { saleId, sender, mov
 })
 
 const restoreLotCommand = declareCommand('restore_lot', 677, { lotId, sender, moveId }).as({
-  feature: 'customer_accounts',
   mayRepeat: true,
   run(context, { lotId, moveId, sender }) {
     return withBook(context, { bookId: bookIdOfAuction(lotId) }, (book) => {

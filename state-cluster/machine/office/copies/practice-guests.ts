@@ -22,7 +22,6 @@ const copyGuestsCommand = declareCommand('copy_guests', 681, {
   from: saleId,
   guests: list(record('copied guest', { fromId: person, id: person }), 1_000),
 }).as({
-  feature: 'own_records',
   mayRepeat: true,
   run(context, { from, guests }) {
     const { buyers, limits } = context.state
@@ -64,7 +63,6 @@ const discardGuestsCommand = declareCommand('discard_guests', 682, {
   /** Absent: all of the sale's guests. */
   guestId: optional(person),
 }).as({
-  feature: 'own_records',
   mayRepeat: true,
   run(context, { guestId, saleId }) {
     const { buyers, recipients, sales } = context.state

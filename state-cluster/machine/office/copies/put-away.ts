@@ -28,7 +28,6 @@ function listUnfinished(context: ApplyContext, sale: Sale): Auction[] {
 }
 
 const hideSaleCommand = declareBookCommand('hide_sale', 679, { isHidden: flag }).inBook(withStaffBook, {
-  feature: 'whole_gala',
   run(context, { sale }, command) {
     if (sale === undefined) return refuse('sale_not_found')
     const { isHidden } = command
@@ -42,7 +41,6 @@ const hideSaleCommand = declareBookCommand('hide_sale', 679, { isHidden: flag })
 })
 
 const endPracticeCommand = declareCommand('end_practice', 678, { saleId }).as({
-  feature: 'whole_gala',
   mayRepeat: true,
   run(context, { saleId }) {
     const sale = context.state.sales.get(saleId)

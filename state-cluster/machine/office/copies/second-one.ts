@@ -64,7 +64,6 @@ export const offerSecondCommand = declareBookCommand('offer_second', 680, {
   isAccepted: optional(mark),
   reason: optional(text(512)),
 }).inBook(withStaffBook, {
-  feature: 'whole_gala',
   run(context, book, command) {
     const { atMs, state } = context
     const lot = findLot(state, book, command.auctionId)

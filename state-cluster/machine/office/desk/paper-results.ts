@@ -57,11 +57,6 @@ export const enterPaperResultCommand = declareStaffCommand('enter_paper_result',
   /** What the whole lot costs beyond `amount` for each unit. It is less than the number of units. */
   remainder: added(count),
 }).as({
-  feature({ holdsWin, multiplier, remainder }) {
-    if (remainder !== undefined) return 'lot_totals'
-    if (multiplier !== undefined) return 'timed_sales'
-    return holdsWin ? 'outside_checks' : 'sale_day'
-  },
   identity: ['auctionId', 'paddle', 'amount', 'belowReserve', 'overrides'],
   run(context, command) {
     const { amount, belowReserve, paddle, remainder = 0 } = command

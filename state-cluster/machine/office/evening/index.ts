@@ -46,20 +46,17 @@ const announceSaleCommand = declareCommand('announce_sale', 608, {
   byMail: flag,
   ...resent,
 }).as({
-  feature: 'whole_gala',
   request: runOnce(({ byMail, forMs, saleId, text }) => [saleId, text, forMs, byMail]),
   run: (context, command) => changeEvening(context, command, (sale) => announce(sale, command, context)),
 })
 
 const endAnnouncementCommand = declareCommand('end_announcement', 609, { ...byStaff, ...resent }).as({
-  feature: 'whole_gala',
   request: runOnce(({ saleId }) => [saleId]),
   run: (context, command) =>
     changeEvening(context, command, ({ evening: { announcement: _, ...rest } = {} }) => rest),
 })
 
 const switchProjectorCommand = declareCommand('switch_projector', 610, { ...byStaff, screen, ...resent }).as({
-  feature: 'whole_gala',
   request: runOnce(({ saleId, screen }) => [saleId, screen]),
   run: (context, command) =>
     changeEvening(context, command, ({ evening }) => ({ ...evening, projector: command.screen })),

@@ -27,7 +27,6 @@ const proveAddressCommand = declareCommand('prove_address', 512, {
   attemptId: id(),
   callerId: optional(id<SubjectId>()),
 }).as({
-  feature: 'one_account',
   mayRepeat: true,
   run(context, command) {
     const { buyers } = context.state
@@ -106,7 +105,6 @@ const claimRecordCommand = declareCommand('claim_record', 513, {
   email: text(),
   ...claimFields,
 }).as({
-  feature: 'one_account',
   mayRepeat: true,
   run(context, command) {
     const { buyers } = context.state

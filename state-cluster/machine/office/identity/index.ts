@@ -23,7 +23,6 @@ declare module '../../core/domain.ts' {
 /** Tells a group that a person has erased their details, or has registered again. Idempotent. */
 const noteErasedCommand = declareCommand('note_erased', 515, { buyerId: id<SubjectId>(), isErased: flag }).as(
   {
-    feature: 'one_account',
     mayRepeat: true,
     run({ state }, { buyerId, isErased }) {
       state.erased.set(buyerId, isErased)
@@ -39,7 +38,6 @@ const noteBounceCommand = declareCommand('note_bounce', 516, {
   /** The mail server refused the address, and not only this message. */
   ofAddress: added(mark),
 }).as({
-  feature: ({ ofAddress }) => (ofAddress ? 'delivered_notices' : 'one_account'),
   mayRepeat: true,
   run({ atMs, state }, { buyerId, hasBounced, ofAddress }) {
     const buyer = state.buyers.getPresent(buyerId)
@@ -54,7 +52,6 @@ const forgetWarningCommand = declareCommand('forget_warning', 517, {
   buyerId: id<SubjectId>(),
   position: count,
 }).as({
-  feature: 'delivered_notices',
   mayRepeat: true,
   run({ state: { buyers } }, { buyerId, position }) {
     const buyer = buyers.getPresent(buyerId)

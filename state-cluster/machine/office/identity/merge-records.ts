@@ -40,7 +40,6 @@ export const mergeRecordsCommand = declareCommand('merge_records', 514, {
   prefersFrom: flag,
   ...warningRequest,
 }).as({
-  feature: ({ warns }) => (warns ? 'delivered_notices' : 'one_account'),
   mayRepeat: true,
   run(context, { fromId, intoId, prefersFrom, warns }) {
     const { atMs, state } = context

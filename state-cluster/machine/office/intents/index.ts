@@ -19,7 +19,6 @@ declare module '../../core/domain.ts' {
 }
 
 const saveIntentCommand = declareCommand('save_intent', 704, intentShape).as({
-  feature: 'one_account',
   mayRepeat: true,
   run(context, { id, isDone, kind, state, step }) {
     const { intents } = context.state

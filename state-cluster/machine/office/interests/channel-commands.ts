@@ -79,7 +79,6 @@ const noteNewsCommand = declareCommand('note_news', 868, {
   buyerIds: list(id<SubjectId>(), buyersPerCommandMax),
   ...newsShape,
 }).as({
-  feature: 'delivered_notices',
   mayRepeat: true,
   run({ state }, command) {
     for (const buyer of command.buyerIds.flatMap((buyerId) => state.buyers.getPresent(buyerId) ?? []))
@@ -96,7 +95,6 @@ const noteSaleChangeCommand = declareCommand('note_sale_change', 869, {
   buyerIds: list(id<SubjectId>(), buyersPerCommandMax),
   saleId: id<SaleId>(),
 }).as({
-  feature: 'delivered_notices',
   mayRepeat: true,
   run({ atMs, state }, { buyerIds, saleId }) {
     for (const buyer of buyerIds.flatMap((buyerId) => state.buyers.getPresent(buyerId) ?? []))
@@ -116,7 +114,6 @@ const noteToldCommand = declareCommand('note_told', 870, {
   /** For push: the position of the notice's outbox entry. */
   toldBy: optional(count),
 }).as({
-  feature: 'delivered_notices',
   mayRepeat: true,
   run({ atMs, state }, command) {
     const buyer = state.buyers.getPresent(command.buyerId)

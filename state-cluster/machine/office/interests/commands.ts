@@ -38,7 +38,6 @@ const setInterestNoticesCommand = declareCommand('set_interest_notices', 864, {
   buyerId: id<SubjectId>(),
   isOn: flag,
 }).as({
-  feature: 'interest_notices',
   mayRepeat: true,
   run({ state: { buyers } }, { buyerId, isOn }) {
     const buyer = buyers.getPresent(buyerId)
@@ -54,7 +53,6 @@ const noteMatchesCommand = declareCommand('note_matches', 865, {
   buyerIds: list(id<SubjectId>(), buyersPerCommandMax),
   ...newLotsShape,
 }).as({
-  feature: 'interest_notices',
   mayRepeat: true,
   run({ state: { buyers } }, command) {
     for (const buyerId of command.buyerIds) {
@@ -70,7 +68,6 @@ const queueMatchesCommand = declareCommand('queue_matches', 866, {
   /** The server that publishes the outbox entries, if it is live. */
   serverId: id<ServerId>(),
 }).as({
-  feature: 'interest_notices',
   mayRepeat: true,
   run(context, { serverId }) {
     for (const lane of noticeLanes) queueDue(context, lane, serverId)
@@ -97,7 +94,6 @@ function queueDue(context: ApplyContext, lane: NoticeLane, through: ServerId): v
 
 /** Mail can wait long for the quota, so the day between two notices counts from here. */
 const noteItemsMailedCommand = declareCommand('note_items_mailed', 867, { buyerId: id<SubjectId>() }).as({
-  feature: 'interest_notices',
   mayRepeat: true,
   run({ atMs, state: { buyers } }, { buyerId }) {
     const buyer = buyers.getPresent(buyerId)

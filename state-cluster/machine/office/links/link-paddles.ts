@@ -206,7 +206,6 @@ const linkPaddlesCommand = declareBookCommand('link_paddles', 544, {
   keepsNumber: optional(mark),
   reason: optional(text(2_000)),
 }).inBook(withStaffBook, {
-  feature: 'one_account',
   run(context, book, command) {
     const { state } = context
     const { bidderId, intoId, isMerge } = command
@@ -241,7 +240,6 @@ const unlinkPaddleCommand = declareBookCommand('unlink_paddle', 545, {
   bidderId: id<SubjectId>(),
   reason: optional(text(2_000)),
 }).inBook(withStaffBook, {
-  feature: 'one_account',
   run(context, book, command) {
     const { state } = context
     const { reason = 'The shared bill was split', subject: by } = command

@@ -73,7 +73,6 @@ export const swapPaddlesCommand = declareBookCommand('swap_paddles', 546, {
   /** The ids of the staff's entries that go to the other guest. */
   move: list(text(), purchasesPerStep),
 }).inBook(withStaffBook, {
-  feature: 'moved_dates',
   run(context, book, command) {
     const { atMs, state } = context
     const { move, subject: by } = command

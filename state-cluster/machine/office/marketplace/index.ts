@@ -80,7 +80,6 @@ const saveSiteWebhookCommand = declareCommand('save_site_webhook', 560, {
   webhook: siteWebhook,
   isRemoved: optional(mark),
 }).as({
-  feature: ({ webhook }) => (webhook.kinds === undefined ? 'customer_accounts' : 'site_users'),
   mayRepeat: true,
   run({ state: { changes, siteWebhooks } }, { isRemoved, webhook }) {
     const { all } = siteWebhooks
@@ -96,7 +95,6 @@ const saveSiteWebhookCommand = declareCommand('save_site_webhook', 560, {
 })
 
 const recordLotEventsCommand = declareCommand('record_lot_events', 561, { kinds: list(lotKind) }).as({
-  feature: 'site_users',
   mayRepeat: true,
   run({ state: { changes, siteWebhooks } }, { kinds }) {
     siteWebhooks.lotKinds = kinds.length === 0 ? undefined : kinds

@@ -37,7 +37,6 @@ const allowTextsCommand = declareCommand('allow_texts', 800, {
   by: optional(buyerId),
   ...ownToken,
 }).as({
-  feature: 'text_messages',
   mayRepeat: true,
   run({ atMs, state }, command) {
     const { buyers } = state
@@ -68,7 +67,6 @@ const endTextsCommand = declareCommand('end_texts', 801, {
   buyerId,
   reason: word({ own_choice: 1, by_staff: 2, mistake: 3 }),
 }).as({
-  feature: 'text_messages',
   mayRepeat: true,
   run({ state: { buyers } }, command) {
     const buyer = buyers.getPresent(command.buyerId)
@@ -83,7 +81,6 @@ const endTextsCommand = declareCommand('end_texts', 801, {
 
 /** The owner of a number replied STOP or START. Idempotent. */
 const noteStopCommand = declareCommand('note_stop', 802, { number: numberCodec, isStopped: flag }).as({
-  feature: 'text_messages',
   mayRepeat: true,
   run({ state: { buyers } }, { isStopped, number }) {
     for (const buyer of buyers.numbers.listHolders(number))
@@ -99,7 +96,6 @@ const noteReplyCommand = declareCommand('note_reply', 809, {
   /** Ends the consent. Unless it is verified, the number also stops signing in. */
   isWrongNumber: added(mark),
 }).as({
-  feature: 'right_phone',
   mayRepeat: true,
   run({ atMs, state: { buyers, textLog } }, command) {
     for (const buyer of buyers.numbers.listHolders(command.number)) {
@@ -123,7 +119,6 @@ const code = {
 
 /** Like `set_sign_in_code`, with the same limits. */
 const setTextCodeCommand = declareCommand('set_text_code', 803, code).as({
-  feature: 'text_messages',
   mayRepeat: true,
   // Numbers have no claims. A restore sets `lastClaim` to 0, which voids the code.
   run: (context, { codeHash, numberHash }) =>
@@ -132,7 +127,6 @@ const setTextCodeCommand = declareCommand('set_text_code', 803, code).as({
 
 /** Uses a code up. Unlike a mailed code, it still counts towards the number's limits, because it cost money. */
 const useTextCodeCommand = declareCommand('use_text_code', 804, { ...code, attemptId: id() }).as({
-  feature: 'text_messages',
   mayRepeat: true,
   run(context, { attemptId, codeHash, numberHash }) {
     const mailbox = checkCode(context, { attemptId, codeHash, email: numberHash })?.mailbox
@@ -152,7 +146,6 @@ const claimByNumberCommand = declareCommand('claim_by_number', 805, {
   stored: text(),
   ...claimFields,
 }).as({
-  feature: 'text_messages',
   mayRepeat: true,
   run(context, command) {
     const { state } = context

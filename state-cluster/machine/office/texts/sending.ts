@@ -32,7 +32,6 @@ const reserveTextCommand = declareCommand('reserve_text', 806, {
   /** How long the sender needs for this text. */
   carryMs: added(count),
 }).as({
-  feature: ({ carryMs }) => (carryMs === undefined ? 'text_messages' : 'right_phone'),
   run(
     { atMs, state: { buyers, changes, textLog } },
     { buyerId, carryMs, number, numberLimit, share, shareLimit },
@@ -68,7 +67,6 @@ const noteTextCommand = declareCommand('note_text', 807, {
   /** With `isLate`: the text on which the carrier reports. */
   textId: added(sentTextFields.textId),
 }).as({
-  feature: ({ textId }) => (textId === undefined ? 'text_messages' : 'right_phone'),
   run(context, command) {
     const { cause, number, textId } = command
     refund(context, command)
@@ -117,10 +115,6 @@ const noteTextedCommand = declareCommand('note_texted', 808, {
   history: textHistoryCodec,
   sent: added(record('accepted text', sentTextFields)),
 }).as({
-  feature: ({ sent }) => {
-    if (sent?.kind === 'new_close') return 'interruptions'
-    return sent === undefined ? 'text_messages' : 'right_phone'
-  },
   mayRepeat: true,
   run({ atMs, state }, { buyerId, history, sent }) {
     const buyer = state.buyers.getPresent(buyerId)

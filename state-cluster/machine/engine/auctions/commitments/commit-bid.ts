@@ -16,7 +16,7 @@ import { declareCommand } from '../../../core/command.ts'
 import { refuse, refuseMissing } from '../../../core/refuse.ts'
 import { requested, resent } from '../../../core/requested.ts'
 import { refuseUnseen } from '../binding.ts'
-import { featureOfSeen, seen } from '../commands.ts'
+import { seen } from '../commands.ts'
 import { refuseUnlessBiddable } from '../place-bid.ts'
 import { bidderOf, isRemoved, ofBidder } from '../requests.ts'
 import { keepSealed } from '../sealed-bids.ts'
@@ -30,7 +30,6 @@ export const commitBidCommand = declareCommand('commit_bid', 128, {
   ...resent,
   seen,
 }).as({
-  feature: ({ seen }) => featureOfSeen(seen) ?? 'auction_formats',
   request: {
     ...ofBidder,
     content: ({ auctionId, commitment }) => [auctionId, commitment],

@@ -31,7 +31,6 @@ export const revealBidCommand = declareCommand('reveal_bid', 129, {
   nonce: text(64),
   ...resent,
 }).as({
-  feature: 'auction_formats',
   request: {
     ...ofBidder,
     content: ({ amount, auctionId, nonce }) => [auctionId, amount, nonce],

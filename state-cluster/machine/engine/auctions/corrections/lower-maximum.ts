@@ -31,7 +31,6 @@ export const lowerMaximumCommand = declareCommand('lower_maximum', 404, {
   amount: number,
   ...resent,
 }).as({
-  feature: 'timed_sales',
   request: {
     ...ofBidder,
     content: ({ amount, auctionId }) => [auctionId, amount],

@@ -38,7 +38,6 @@ const removeBidsCommand = declareStaffCommand('remove_bids', 400, {
   bidderId: id<SubjectId>(),
   ...conditions,
 }).as({
-  feature: 'corrections',
   identity: ['auctionId', 'bidderId'],
   run(context, command) {
     return manage(context, command, (auction) => removeBidsOf(context, auction, command.bidderId))
@@ -72,7 +71,6 @@ export function removeBidsOf(
 }
 
 const restartLotCommand = declareStaffCommand('restart_lot', 402, { ...managed, ...conditions }).as({
-  feature: 'corrections',
   identity: ['auctionId'],
   run(context, command) {
     return manageLot(

@@ -79,7 +79,6 @@ export const removeSaleBidsCommand = declareStaffCommand('remove_sale_bids', 401
   ...resent,
   reason,
 }).as({
-  feature: 'corrections',
   identity: ['saleId', 'bidderId'],
   run(context, command) {
     const { bidRemovals, changes, sales } = context.state

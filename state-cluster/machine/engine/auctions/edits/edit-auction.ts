@@ -12,7 +12,7 @@
 import { added, count, flag, id, mark, optional, text } from '../../../../../lib/wire/codec.ts'
 import { nextFallAfter } from '../../../../../protocol/auctions/price-schedule.ts'
 import type { AuctionId } from '../../../../../protocol/ids.ts'
-import { hasLotPrefix, lotOfId } from '../../../../../protocol/sales/lots.ts'
+import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import { declareCommand } from '../../../core/command.ts'
 import type { ApplyContext } from '../../../core/domain.ts'
 import { refuseMissing } from '../../../core/refuse.ts'
@@ -20,7 +20,7 @@ import { requested, resent } from '../../../core/requested.ts'
 import { reason } from '../../house/acts.ts'
 import type { Auction, Bidder } from '../auction.ts'
 import { markVoid } from '../binding.ts'
-import { privateFields, usesTimedSales } from '../commands.ts'
+import { privateFields } from '../commands.ts'
 import { formatOf } from '../formats/registry.ts'
 import { open } from '../lifecycle.ts'
 import { manage, mayManage } from '../managed.ts'
@@ -58,13 +58,6 @@ export const editAuctionCommand = declareCommand('edit_auction', 224, {
   /** The new duration only makes room for another lot, so a draft's default times stay default times. */
   makesRoom: added(mark),
 }).as({
-  feature({ lot, patch }) {
-    if (usesTimedSales(patch)) return 'timed_sales'
-    if (patch.chargeClass !== undefined) return 'customer_accounts'
-    if (patch.section !== undefined) return 'whole_gala'
-    if (hasLotPrefix(lot)) return 'working_lists'
-    return patch.isLive === undefined ? 'catalogue' : 'sale_day'
-  },
   // An unknown format may come from a newer release.
   isComputable: ({ patch: { format } }) => format === undefined || formatOf(format) !== undefined,
   request: {

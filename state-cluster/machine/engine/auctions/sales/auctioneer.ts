@@ -100,7 +100,6 @@ function requestOf<C extends Managed>(content: RequestRules<C>['content']): Requ
 export const openLotRequest = requestOf<CommandOf<'open_lot' | 'reopen_lot'>>(({ auctionId }) => [auctionId])
 
 const openLotCommand = declareCommand('open_lot', 116, { ...managed, ...conditions }).as({
-  feature: 'sales',
   request: openLotRequest,
   run(context, command) {
     // Closing a whole sale opens lots too, but invites nobody to bid.
@@ -122,7 +121,6 @@ const setAskingBidCommand = declareCommand('set_asking_bid', 117, {
   amount: number,
   ...conditions,
 }).as({
-  feature: 'sales',
   request: setAskingBidRequest,
   run(context, command) {
     const { amount } = command
@@ -161,10 +159,6 @@ const placeFloorBidCommand = declareCommand('place_floor_bid', 118, {
   byTelephone: added(mark),
   multiplier: added(count),
 }).as({
-  feature({ byTelephone, multiplier }) {
-    if (multiplier !== undefined) return 'timed_sales'
-    return byTelephone ? 'sale_day' : 'sales'
-  },
   request: placeFloorBidRequest,
   /**
    * A plain bid for the bidder with this paddle. On a live lot it needs none. Refused as place_bid is; not_admitted where no bidder has the paddle;
@@ -212,7 +206,6 @@ export const retractBidRequest = requestOf<RetractBid>(({ auctionId }) => [aucti
  * only until another lot opens (sale_moved_on).
  */
 const retractBidCommand = declareCommand('retract_bid', 119, { ...managed, ...conditions }).as({
-  feature: 'sales',
   request: retractBidRequest,
   run(context, command) {
     return manageLot(context, command, (auction, lot) => {
@@ -262,7 +255,6 @@ const announceCommand = declareCommand('announce', 120, {
   text: text(),
   ...resent,
 }).as({
-  feature: 'sales',
   request: announceRequest,
   run(context, command) {
     const { kind, text } = command

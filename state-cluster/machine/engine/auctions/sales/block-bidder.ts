@@ -30,7 +30,6 @@ export const blockBidderCommand = declareCommand('block_bidder', 122, {
   ...resent,
   reason,
 }).as({
-  feature: 'sales',
   /** An old retry is never run again, because it could undo a later decision. */
   request: runOnce(({ bidderId, isBlocked, reason }) => [bidderId, isBlocked, reason ?? null]),
   run(context, command) {

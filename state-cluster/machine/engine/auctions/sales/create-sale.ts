@@ -10,10 +10,9 @@
 import { added, id, mark } from '../../../../../lib/wire/codec.ts'
 import type { SaleId } from '../../../../../protocol/ids.ts'
 import { isAmount } from '../../../../../protocol/money.ts'
-import { chargesFault, hasFineTaxRate, hasTaxRules } from '../../../../../protocol/sales/charges.ts'
+import { chargesFault } from '../../../../../protocol/sales/charges.ts'
 import { declareCommand } from '../../../core/command.ts'
 import type { CommandOf, Reply } from '../../../core/domain.ts'
-import type { FeatureName } from '../../../core/features.ts'
 import { isWithin, type Limits, limits } from '../../../core/limits.ts'
 import type { Patch } from '../../../core/patch-codec.ts'
 import { refuse } from '../../../core/refuse.ts'
@@ -22,8 +21,7 @@ import { publishCreation } from '../../house/acts.ts'
 import { softCloseFault } from '../terms.ts'
 import { recordConditions } from '../versions.ts'
 import { type SaleTerms, saleTerms } from './commands.ts'
-import { findGuestFeature } from './guest-terms.ts'
-import { modeFault, namesSaleDayTerms } from './live/terms.ts'
+import { modeFault } from './live/terms.ts'
 import { Sale } from './sales.ts'
 import { scheduleFault } from './schedule.ts'
 import { refusePastSection } from './sections/edit-sections.ts'
@@ -63,25 +61,6 @@ const auctioneersBeforeJobs = 16
 export const needsStaffJobs = ({ auctioneers = [], consignorsMayBid, staff }: Patch<SaleTerms>): boolean =>
   auctioneers.length > auctioneersBeforeJobs || consignorsMayBid !== undefined || staff !== undefined
 
-/** The feature that must be on before this command is accepted. */
-export function featureOfSale({ isDraft, terms }: CreateSale): FeatureName {
-  if (terms.showsAdvanceBids !== undefined) return 'advance_bids'
-  if (terms.showsCollection !== undefined) return 'public_pickup'
-  if (terms.extendsAlone !== undefined || terms.allowsLowerMaximum !== undefined) return 'timed_sales'
-  if (terms.charges?.taxesFee !== undefined) return 'traced_money'
-  if (hasTaxRules(terms.charges)) return 'customer_accounts'
-  const forGuests = findGuestFeature(terms)
-  if (forGuests !== undefined) return forGuests
-  if (terms.sections !== undefined) return 'whole_gala'
-  if (needsStaffJobs(terms)) return 'staff_jobs'
-  if (namesSaleDayTerms(terms)) return 'sale_day'
-  if (terms.requiresCard !== undefined) return 'cards'
-  if (hasFineTaxRate(terms.charges)) return 'invoices'
-  const { closesAtMs, conditions, description, opensAtMs, softClose, timeZone } = terms
-  const newer = isDraft ?? closesAtMs ?? conditions ?? description ?? opensAtMs ?? softClose ?? timeZone
-  return newer === undefined ? 'sales' : 'catalogue'
-}
-
 export const createSaleCommand = declareCommand('create_sale', 112, {
   ...requested,
   /** The server derives it from subject and request id, so a retry names the same sale and group. */
@@ -90,7 +69,6 @@ export const createSaleCommand = declareCommand('create_sale', 112, {
   ...resent,
   isDraft: added(mark),
 }).as({
-  feature: featureOfSale,
   request: {
     content: ({ isDraft, saleId, terms }) => [saleId, saleTerms.encode(terms), ...(isDraft ? [true] : [])],
     isOwnRow: false,

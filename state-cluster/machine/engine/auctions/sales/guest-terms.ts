@@ -1,7 +1,6 @@
 /** The terms of a sale that limit one guest, or guide their checkout. Source: docs/internals/spec.md GUEST2, GUEST3. */
 import { added, count, flag, integer, record, text } from '../../../../../lib/wire/codec.ts'
 import { cardFeeBasisPointsMax, selfPaddlesFromMax } from '../../../../../protocol/sales/guest-terms.ts'
-import type { FeatureName } from '../../../core/features.ts'
 
 /** Their positions among the sale's terms are stored, so a later term does not belong here. */
 export const guestTermsShape = {
@@ -12,14 +11,4 @@ export const guestTermsShape = {
   /** No rule depends on these two. */
   collection: added(text()),
   cardFee: added(record('card fee', { basisPoints: integer(0, cardFeeBasisPointsMax), fixed: count })),
-}
-
-export function findGuestFeature(
-  terms: Partial<Record<keyof typeof guestTermsShape | 'showsDonors', unknown>>,
-): FeatureName | undefined {
-  const { cardFee, collection, plausibleAmount, refusesImplausibleBids, selfPaddlesFrom } = terms
-  if (cardFee !== undefined || collection !== undefined || terms.showsDonors !== undefined)
-    return 'whole_gala'
-  const isNamed = [plausibleAmount, refusesImplausibleBids, selfPaddlesFrom].some((one) => one !== undefined)
-  return isNamed ? 'one_account' : undefined
 }

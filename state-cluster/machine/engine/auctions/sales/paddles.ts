@@ -37,7 +37,6 @@ const enterSaleCommand = declareCommand('enter_sale', 113, {
   /** The version of the conditions of sale that the bidder accepts. */
   conditionsVersion: added(count),
 }).as({
-  feature: ({ conditionsVersion }) => (conditionsVersion === undefined ? 'sales' : 'sale_day'),
   /** A retry is harmless while the sale exists, because the bidder keeps the same paddle. */
   request: {
     content: ({ conditionsVersion, saleId }) => [
@@ -104,8 +103,6 @@ const admitBidderCommand = declareCommand('admit_bidder', 114, {
   /** If the paddle becomes approved, this server tells the bidder by e-mail. */
   mailThrough: added(id<ServerId>()),
 }).as({
-  feature: ({ isKnown, mailThrough, number }) =>
-    (number ?? isKnown ?? mailThrough) === undefined ? 'sales' : 'people',
   /** An old retry is never run again, because it could undo a later decision. */
   request: runOnce(({ bidderId, limit, number, saleId, status }) => [
     saleId,

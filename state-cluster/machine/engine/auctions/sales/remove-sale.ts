@@ -23,7 +23,6 @@ export const removeSaleCommand = declareCommand('remove_sale', 115, {
   ...resent,
   reason,
 }).as({
-  feature: 'sales',
   /** Once the sale is gone, nothing records which request removed it. */
   request: {
     content: ({ saleId }) => [saleId],

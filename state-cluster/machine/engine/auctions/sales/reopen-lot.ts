@@ -35,7 +35,6 @@ import { extendsAlone, findTurn, setTurn } from './turns.ts'
 
 /** Undoes the end of a lot. */
 export const reopenLotCommand = declareCommand('reopen_lot', 121, { ...managed, ...conditions }).as({
-  feature: 'sales',
   request: openLotRequest,
   run: reopenLot,
 })

@@ -58,7 +58,6 @@ const beginChargeCommand = declareCommand('begin_charge', 304, {
   /** Asks for no more than this. */
   part: added(positive),
 }).as({
-  feature: ({ isWholeBill, part }) => (part ? 'one_position' : isWholeBill ? 'whole_gala' : 'cards'),
   mayRepeat: true,
   run(context, command) {
     return withAnyBook(context, command, (book) => {
@@ -282,7 +281,6 @@ const recordAttemptCommand = declareCommand('record_attempt', 305, {
   reason,
   payByMs: optional(count),
 }).as({
-  feature: 'cards',
   mayRepeat: true,
   run(context, command) {
     const { attemptId, pageId, reason, reference, status } = command

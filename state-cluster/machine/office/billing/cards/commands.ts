@@ -56,6 +56,3 @@ declare module '../../../core/domain.ts' {
     readonly return_decided: ReturnDecided
   }
 }
-
-export const findFeature = (modeField: boolean | undefined) =>
-  modeField === undefined ? 'cards' : 'payment_modes'

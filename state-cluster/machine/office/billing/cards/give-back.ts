@@ -53,7 +53,6 @@ const beginRefundCommand = declareCommand('begin_refund', 307, {
   /** The invoice that the cashier has open. Default: the one that the payment was made for. */
   invoiceId: added(recordId),
 }).as({
-  feature: ({ invoiceId }) => (invoiceId === undefined ? 'cards' : 'traced_money'),
   mayRepeat: true,
   run(context, command) {
     const { balance, by, reason, request } = command
@@ -93,7 +92,6 @@ const recordReturnCommand = declareCommand('record_return', 308, {
   reason,
   dueAtMs: optional(count),
 }).as({
-  feature: 'cards',
   mayRepeat: true,
   run(context, command) {
     const { amount, dueAtMs, reason, reference, refundId, status } = command

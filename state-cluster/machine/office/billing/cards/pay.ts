@@ -19,7 +19,7 @@ import { type Invoice, invoicesOf, listByReference } from '../invoices/invoice.t
 import { payWrittenOff, settleAccount, writePayment } from '../invoices/settle.ts'
 import { haveSharedBill, resolveParty } from '../shared-bills.ts'
 import { updateAttempt } from './charge.ts'
-import { findFeature, person, positive, reference, target } from './commands.ts'
+import { person, positive, reference, target } from './commands.ts'
 import { invoiceOf, isPrepayment, listLotPayments, livePurchasesOf, lotOf } from './cover.ts'
 import { prepaymentMoved, providerPaymentRecorded } from './events.ts'
 import { packedLotsLength, unpackLots } from './lots.ts'
@@ -42,7 +42,6 @@ export const recordProviderPaymentCommand = declareCommand('record_provider_paym
   by: optional(person),
   livemode: added(flag),
 }).as({
-  feature: ({ livemode }) => findFeature(livemode),
   mayRepeat: true,
   run(context, command) {
     return withAnyBook(context, command, (book) => {

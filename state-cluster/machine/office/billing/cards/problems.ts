@@ -289,7 +289,6 @@ export const resolveProblemCommand = declareBookCommand('resolve_problem', 310, 
   invoiceId: optional(recordId),
   note: reason,
 }).as({
-  feature: ({ action }) => (action === 'credit' ? 'one_answer' : 'cards'),
   run(context, command) {
     const { action, note: reason, operator, problemId: id, subject: by } = command
     return withAnyBook(context, command, (book) => {

@@ -11,7 +11,7 @@ import type { ApplyContext, DomainState } from '../../../core/domain.ts'
 import type { Paddle } from '../../../engine/auctions/sales/sales.ts'
 import type { Book } from '../book.ts'
 import { bookId } from '../ids.ts'
-import { findFeature, person } from './commands.ts'
+import { person } from './commands.ts'
 import { savedCard } from './rows.ts'
 
 /** Without a card, it forgets the saved one. */
@@ -22,7 +22,6 @@ export const saveCardCommand = declareCommand('save_card', 309, {
   /** The card cannot be charged, so a paddle that needs a card waits for another. */
   asksAgain: added(mark),
 }).as({
-  feature: ({ asksAgain, card }) => findFeature(asksAgain ?? card?.livemode),
   mayRepeat: true,
   run({ state }, { asksAgain, bookId, card, payerId }) {
     const paddle = state.books.getAny(bookId).paddleOf(payerId)

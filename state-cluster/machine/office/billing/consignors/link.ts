@@ -41,7 +41,6 @@ export const linkConsignorsCommand = declareCommand('link_consignors', 289, {
   bookId,
   reprice: optional(consignorId),
 }).as({
-  feature: 'invoices',
   mayRepeat: true,
   run(context, command) {
     const { state } = context

@@ -20,8 +20,6 @@ export const setConsignorCommand = declareCommand('set_consignor', 288, {
   consignor: consignorRecord,
   isCopy: optional(mark),
 }).as({
-  feature: ({ consignor }) =>
-    consignor.inMarketplace ? 'customer_accounts' : consignor.mergedInto ? 'one_account' : 'invoices',
   mayRepeat: true,
   run({ state }, { consignor, isCopy }) {
     const { consignors, limits } = state

@@ -67,7 +67,6 @@ const addExpenseCommand = declareBookCommand(
   { consignorId, ...expenseFields },
   { taxBasisPoints: added(number) },
 ).as({
-  feature: ({ taxBasisPoints }) => (taxBasisPoints === undefined ? 'invoices' : 'customer_accounts'),
   run(context, command) {
     const { amount, consignorId, description, subject: by, taxBasisPoints } = command
     const { books, limits } = context.state
@@ -99,7 +98,6 @@ const removeExpenseCommand = declareBookCommand('remove_expense', 291, {
   consignorId,
   expenseId: recordId,
 }).as({
-  feature: 'invoices',
   run(context, command) {
     const { expenseId: id, subject: by } = command
     return withStaffBook(
@@ -129,8 +127,6 @@ const recordPayoutCommand = declareBookCommand(
     overpays: added(mark),
   },
 ).as({
-  feature: ({ again, overpays, received }) =>
-    (overpays ?? received) ? 'traced_money' : again ? 'corrections' : 'invoices',
   run(context, command) {
     const { amount, consignorId, kind, method, overpays, received, reference, subject: by } = command
     const { books, limits } = context.state
@@ -175,7 +171,6 @@ const undoPayoutCommand = declareBookCommand('undo_payout', 294, {
   payoutId: recordId,
   reason: text(512),
 }).as({
-  feature: 'corrections',
   run(context, command) {
     const { payoutId, reason, subject: by } = command
     return withStaffBook(
@@ -201,7 +196,6 @@ const writeOffStatementCommand = declareBookCommand('write_off_statement', 295, 
   /** The balance that the sender saw. */
   balance: optional(signed),
 }).as({
-  feature: 'traced_money',
   run(context, command) {
     const { consignorId, isWrittenOff, reason, subject: by } = command
     return withStaffBook(
@@ -246,7 +240,6 @@ const settleStatementCommand = declareCommand('settle_statement', 293, {
   /** The Raft group, whose series gives the statement its number. Absent: it gets none. */
   groupId: added(count),
 }).as({
-  feature: ({ groupId }) => (groupId === undefined ? 'invoices' : 'customer_accounts'),
   mayRepeat: true,
   run(context, command) {
     const { by, consignorId, groupId, salt } = command

@@ -54,7 +54,6 @@ const postLegCommand = declareCommand('post_leg', 720, {
   origin: added(recordId),
   isSilent: added(mark),
 }).as({
-  feature: ({ isSilent, origin }) => ((isSilent ?? origin) ? 'traced_money' : 'customer_accounts'),
   mayRepeat: true,
   run(context, command) {
     return withBook(context, command, (book) => {
@@ -151,7 +150,6 @@ const undoLegCommand = declareCommand('undo_leg', 721, {
   cause: word({ mistake: 1, bounced: 2 }),
   reason: text(invoiceTextLengthMax),
 }).as({
-  feature: 'customer_accounts',
   mayRepeat: true,
   run(context, command) {
     const { by, cause, leg, reason, transferId } = command

@@ -43,7 +43,6 @@ export const recordDepositCommand = declareCommand('record_deposit', 123, {
   ...resent,
   reason,
 }).as({
-  feature: 'sales',
   /** The payment reference deduplicates retries for as long as the sale exists. */
   request: {
     content: ({ amount, bidderId, kind, reference, saleId }) => [saleId, bidderId, kind, amount, reference],

@@ -24,7 +24,6 @@ export const refundDepositsCommand = declareBookCommand('refund_deposits', 267, 
   amount: positive,
   bidderId: optional(id<SubjectId>()),
 }).inBook(withStaffBook, {
-  feature: 'one_position',
   run(context, book, command) {
     const { state } = context
     const all = listDueDeposits(state, book)

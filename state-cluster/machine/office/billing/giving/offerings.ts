@@ -28,7 +28,6 @@ import { withGivingBook } from './with-giving-book.ts'
 const setGivingCommand = declareBookCommand('set_giving', 336, settingsShape).inBook(
   withGivingBook('staff'),
   {
-    feature: 'sale_day',
     run(context, book, command) {
       book.append(context, givingSet, { ...command, by: command.subject })
       return { ok: true, type: 'done' }
@@ -41,7 +40,6 @@ const setAppealCommand = declareBookCommand('set_appeal', 337, {
   id: optional(recordId),
   ...appealShape,
 }).inBook(withGivingBook('staff'), {
-  feature: 'sale_day',
   run(context, book, command) {
     const { appeals } = givingOf(book)
     if (command.id === undefined && appeals.size >= appealsMax) return refuse('limit_exceeded')
@@ -60,7 +58,6 @@ const setSaleItemCommand = declareBookCommand(
   { id: optional(recordId), ...itemShape },
   { perPerson },
 ).inBook(withGivingBook('staff'), {
-  feature: ({ perPerson }) => (perPerson === undefined ? 'sale_day' : 'one_account'),
   run(context, book, command) {
     const giving = givingOf(book)
     if (command.id === undefined && giving.items.size >= saleItemsMax) return refuse('limit_exceeded')
@@ -76,7 +73,6 @@ const setSaleItemCommand = declareBookCommand(
 const removeOfferingCommand = declareBookCommand('remove_offering', 339, { id: recordId }).inBook(
   withGivingBook('staff'),
   {
-    feature: 'sale_day',
     run(context, book, { id, subject }) {
       const giving = givingOf(book)
       if (!giving.appeals.has(id) && !giving.items.has(id)) return refuseField('id')

@@ -124,7 +124,6 @@ const donateCommand = declareBookCommand('donate', 340, {
   amount: integer(1),
   appealId: optional(recordId),
 }).inBook(withGivingBook('guests'), {
-  feature: 'sale_day',
   run(context, book, command) {
     const { again, amount: price, appealId, subject: by } = command
     const giver = findGiver(context, book, command)
@@ -155,7 +154,6 @@ const orderItemCommand = declareBookCommand('order_item', 341, {
   /** The unit price that the buyer saw. */
   price: optional(count),
 }).inBook(withGivingBook('guests'), {
-  feature: 'sale_day',
   run(context, book, command) {
     const { again, itemId: offeringId, quantity, subject: by } = command
     const giver = findGiver(context, book, command)
@@ -190,7 +188,6 @@ const orderItemCommand = declareBookCommand('order_item', 341, {
 const cancelPledgeCommand = declareBookCommand('cancel_pledge', 342, { id: recordId }).inBook(
   withGivingBook('guests'),
   {
-    feature: 'sale_day',
     run(context, book, command) {
       const { id, subject: by } = command
       const isStaff = book.hasStaff(command)

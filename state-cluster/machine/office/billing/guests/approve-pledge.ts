@@ -15,7 +15,6 @@ import { refuseField } from '../resale/purchase-checks.ts'
 import { heldPledgesOf } from './held-pledges.ts'
 
 export const approvePledgeCommand = declareBookCommand('approve_pledge', 577, { id: recordId }).as({
-  feature: 'one_account',
   run(context, command) {
     const { id, subject: by } = command
     return withStaffBook(context, command, (book) => {

@@ -78,7 +78,6 @@ export const checkInCommand = declareBookCommand(
     insteadOf: added(id<SubjectId>()),
   },
 ).inBook(withStaffBook, {
-  feature: ({ insteadOf }) => (insteadOf === undefined ? 'one_account' : 'own_records'),
   run(context, book, command) {
     const { again, guestId, hasArrived, insteadOf, subject: by } = command
     const paddle =

@@ -32,7 +32,6 @@ export function findUnpaidCover(book: Book, payerId: SubjectId): InvoiceLineAdde
 }
 
 export const coverCardFeeCommand = declareBookCommand('cover_card_fee', 578, { amount: count }).as({
-  feature: 'whole_gala',
   run(context, command) {
     const { amount, subject: by } = command
     return withBook(context, command, (book) => {

@@ -45,7 +45,6 @@ const recordShipmentCommand = declareCommand('record_shipment', 832, {
   purchaseId: recordId,
   status: shipmentStatus,
 }).as({
-  feature: ({ status }) => (status === 'pick_up_asked' ? 'lasting_holds' : 'lot_handovers'),
   mayRepeat: true,
   run(context, command) {
     const { status } = command
@@ -77,7 +76,6 @@ const recordPackingCommand = declareCommand('record_packing', 836, {
   addressVersion,
   by: optional(id<SubjectId>()),
 }).as({
-  feature: 'lasting_holds',
   mayRepeat: true,
   run(context, command) {
     const { addressVersion, by } = command
@@ -100,7 +98,6 @@ const repeatShipmentCommand = declareCommand('repeat_shipment', 837, {
   orderId: text(128),
   by: id<SubjectId>(),
 }).as({
-  feature: 'lasting_holds',
   mayRepeat: true,
   run(context, command) {
     const { by, orderId } = command
@@ -125,7 +122,6 @@ const holdPurchaseCommand = declareBookCommand('hold_purchase', 835, {
   isHeld: flag,
   reason: optional(reason),
 }).inBook(withStaffBook, {
-  feature: 'held_lots',
   run(context, book, { isHeld, purchaseId, reason, subject: by }) {
     const invoices = invoicesOf(book)
     const purchase = book.purchase(purchaseId)

@@ -148,10 +148,6 @@ export const releasePurchaseCommand = declareBookCommand(
   { purchaseId: recordId, isReleased: flag, reason: optional(reason) },
   { ...reach, holds: added(list(moneyHold, moneyHolds.length)), amount: added(count) },
 ).inBook(withStaffBook, {
-  feature: ({ amount, farDisputes, holds, isForAllLots, otherIds }) =>
-    (otherIds ?? isForAllLots ?? farDisputes ?? holds ?? amount) === undefined
-      ? 'lot_handovers'
-      : 'lasting_holds',
   ignored: ['farDisputes'],
   run: (context, book, command): Reply =>
     (context.state.group.has('lasting_holds') ? release : releaseByEarlierRules)(context, book, command),

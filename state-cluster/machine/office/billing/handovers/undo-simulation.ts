@@ -34,7 +34,6 @@ export const undoSimulationCommand = declareBookCommand('undo_simulation', 834, 
   /** The order that simulated the lot's delivery. Without it, a delivery stays. */
   deliveredBy: optional(text(128)),
 }).inBook(withStaffBook, {
-  feature: 'simulation_undo',
   run(context, book, { deliveredBy, purchaseId, reason, subject: by }) {
     const purchase = book.purchase(invoicesOf(book).lineages.findLatestId(purchaseId))
     if (purchase === undefined) return refuse('sale_not_found')

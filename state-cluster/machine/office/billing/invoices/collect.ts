@@ -25,7 +25,6 @@ export const recordCollectionCommand = declareBookCommand('record_collection', 2
   purchaseIds: ids,
   isCollected: flag,
 }).as({
-  feature: 'invoices',
   run(context, command) {
     const { isCollected, purchaseIds, subject } = command
     return withInvoice(context, command, (book, invoice) => {

@@ -64,5 +64,3 @@ declare module '../../../core/domain.ts' {
     readonly reference_used: true
   }
 }
-
-export const findFeature = (laterField: unknown) => (laterField === undefined ? 'invoices' : 'corrections')

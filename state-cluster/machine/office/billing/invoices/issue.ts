@@ -43,7 +43,7 @@ import { mailSuccessor } from '../sent-documents.ts'
 import { resolveParty } from '../shared-bills.ts'
 import { holderIn } from '../view.ts'
 import { writeCollection } from './collect.ts'
-import { findFeature, onLine, payersPerIssue, positive } from './commands.ts'
+import { onLine, payersPerIssue, positive } from './commands.ts'
 import {
   extraLineCodes,
   type InvoiceLineAdded,
@@ -89,7 +89,6 @@ const issueInvoicesCommand = declareCommand('issue_invoices', 256, {
   /** The suppliers whom the payers owe for reverse auctions. */
   suppliers: added(list(record('supplier', { payeeId: id<SubjectId>(), recipient }), payersPerIssue)),
 }).as({
-  feature: 'invoices',
   mayRepeat: true,
   run: issueInvoices,
 })
@@ -210,7 +209,6 @@ const addInvoiceLineCommand = declareBookCommand(
   },
   onLine,
 ).as({
-  feature: ({ lineId, part }) => findFeature(lineId ?? part),
   run(context, command) {
     const { amount, description, isTaxable, kind, subject: by } = command
     return withStaffBook(context, command, (book) => {
@@ -275,7 +273,6 @@ function discountLot(
 
 /** Removes an extra line. Does nothing if the line is unknown or already removed. */
 const removeInvoiceLineCommand = declareBookCommand('remove_invoice_line', 258, { lineId: recordId }).as({
-  feature: 'invoices',
   run(context, command) {
     const { lineId: id, subject: by } = command
     return withStaffBook(context, command, (book) => {

@@ -27,7 +27,7 @@ import { recordId } from '../ids.ts'
 import { voidPurchase } from '../purchases.ts'
 import { refuseField } from '../resale/purchase-checks.ts'
 import { haveSharedBill } from '../shared-bills.ts'
-import { findFeature, ids, onLine, positive, type RecordPayment, tenderOptions } from './commands.ts'
+import { ids, onLine, positive, type RecordPayment, tenderOptions } from './commands.ts'
 import {
   type InvoiceAct,
   lotLost,
@@ -69,10 +69,6 @@ const recordPaymentCommand = declareBookCommand(
     paidBy: added(id<SubjectId>()),
   },
 ).as({
-  feature: ({ again, keepsCredit, origin, overpays, paidBy, received }) => {
-    if (paidBy !== undefined) return 'one_position'
-    return (origin ?? overpays) ? 'traced_money' : findFeature(again ?? keepsCredit ?? received)
-  },
   run(context, command) {
     const { amount, balance, kind, method, reason, reference, requestId: request, subject: by } = command
     return withInvoice(context, command, (book, invoice) => {
@@ -134,8 +130,6 @@ const issueCreditNoteCommand = declareBookCommand(
     isLost: added(mark),
   },
 ).as({
-  feature: ({ credited, isLost, lineId, part }) =>
-    isLost ? 'traced_money' : findFeature(lineId ?? part ?? credited),
   run(context, command) {
     const { credited, isLost, lineId, lineIds, part, reason, subject: by } = command
     return withInvoice(context, command, (book, invoice) => {
@@ -195,7 +189,6 @@ const writeOffInvoiceCommand = declareBookCommand('write_off_invoice', 266, {
   /** The balance that the sender saw. */
   balance: optional(signed),
 }).as({
-  feature: 'traced_money',
   run(context, command) {
     const { isWrittenOff, reason, subject: by } = command
     return withInvoice(context, command, (book, invoice) => {

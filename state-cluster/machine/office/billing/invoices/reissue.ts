@@ -33,7 +33,6 @@ export const reissueInvoiceCommand = declareBookCommand('reissue_invoice', 264, 
   keepMs: integer(0, 2 ** 43),
   issuer: optional(issuer),
 }).as({
-  feature: 'corrections',
   ignored: ['keepMs', 'issuer'],
   run(context, command) {
     const { keepMs, reason, recipient, subject: by } = command

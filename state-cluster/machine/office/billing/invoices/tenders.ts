@@ -199,7 +199,6 @@ export const payAccountCommand = declareBookCommand(
     paidBy: added(id<SubjectId>()),
   },
 ).as({
-  feature: ({ paidBy }) => (paidBy ? 'one_answer' : 'corrections'),
   run(context, command) {
     return withStaffBook(context, command, (book) => {
       const invoices = listPayable(book, command.payerId)

@@ -45,7 +45,6 @@ export const undoPaymentCommand = declareBookCommand('undo_payment', 263, {
   toInvoiceId: optional(recordId),
   keepsCredit: optional(mark),
 }).as({
-  feature: 'corrections',
   run(context, command) {
     const { cause, reason, subject: by } = command
     return withInvoice(context, command, (book, invoice) => {

@@ -61,7 +61,6 @@ export function queueLetters(
 }
 
 const setLetterCommand = declareBookCommand('set_letter', 640, letter).as({
-  feature: ({ kind }) => (kind === 'invitation' ? 'moved_dates' : 'whole_gala'),
   run(context, command) {
     const { kind, subject: by, wording } = command
     return withStaffBook(context, command, (book) => {
@@ -78,7 +77,6 @@ const sendLettersCommand = declareBookCommand('send_letters', 641, {
   serverId: id<ServerId>(),
   amounts,
 }).as({
-  feature: ({ amounts }) => (amounts ? 'one_answer' : 'whole_gala'),
   ignored: ['recipients', 'serverId', 'amounts'],
   run(context, command) {
     const { again, kind, serverId, subject: by } = command

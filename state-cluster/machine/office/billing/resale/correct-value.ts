@@ -24,7 +24,6 @@ export const correctValueCommand = declareBookCommand('correct_value', 287, {
   value: optional(count),
   reason,
 }).inBook(withStaffBook, {
-  feature: 'working_lists',
   run(context, book, command) {
     const { purchaseId: replaces, reason, subject: by, value } = command
     const old = book.purchase(replaces)

@@ -161,10 +161,6 @@ const correctPurchaseCommand = declareBookCommand(
     quantity: added(count),
   },
 ).inBook(withStaffBook, {
-  feature({ chargeClass, quantity }) {
-    if (quantity !== undefined) return 'timed_sales'
-    return chargeClass === undefined ? 'invoices' : 'customer_accounts'
-  },
   run(context, book, command) {
     const old = findLive(book, command.purchaseId)
     if ('ok' in old) return old
@@ -214,7 +210,6 @@ const cancelPurchaseCommand = declareBookCommand(
   { purchaseId: recordId, reason },
   automatic,
 ).inBook(withStaffBook, {
-  feature: ({ isAutomatic }) => (isAutomatic ? 'held_lots' : 'invoices'),
   ignored: ['isAutomatic'],
   run(context, book, command) {
     const purchase = findLive(book, command.purchaseId)
@@ -231,7 +226,6 @@ const mergePaddlesCommand = declareBookCommand('merge_paddles', 278, {
   into: count,
   reason,
 }).inBook(withStaffBook, {
-  feature: 'invoices',
   run(context, book, command) {
     const { state } = context
     const [from, into] = [command.from, command.into].map((number) => book.sale?.paddleNumbered(number))
@@ -288,7 +282,6 @@ const setTaxExemptCommand = declareBookCommand('set_tax_exempt', 279, {
   isExempt: flag,
   reason: optional(reason),
 }).inBook(withStaffBook, {
-  feature: 'invoices',
   run(context, book, command) {
     const { isExempt, subject: by } = command
     const bidderId = resolveParty(book, command.bidderId).billedId

@@ -85,7 +85,6 @@ const offerLotCommand = declareBookCommand(
   },
   automatic,
 ).inBook(withStaffBook, {
-  feature: ({ isAutomatic }) => (isAutomatic ? 'held_lots' : 'invoices'),
   ignored: ['isAutomatic'],
   run: offerLot,
 })
@@ -212,7 +211,6 @@ const answerOfferCommand = declareBookCommand('answer_offer', 275, {
   offerId: recordId,
   accept: flag,
 }).inBook(withBook, {
-  feature: 'invoices',
   run(context, book, command) {
     const { atMs, state } = context
     const { offerId, subject: by } = command
@@ -236,7 +234,6 @@ const withdrawOfferCommand = declareBookCommand(
   { offerId: recordId },
   automatic,
 ).inBook(withStaffBook, {
-  feature: ({ isAutomatic }) => (isAutomatic ? 'held_lots' : 'invoices'),
   ignored: ['isAutomatic'],
   run(context, book, command) {
     const { offerId, subject: by } = command

@@ -11,13 +11,7 @@
 
 import { count, id, mark, optional, text } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, ServerId } from '../../../../../protocol/ids.ts'
-import {
-  hasLotPrefix,
-  isLotNumber,
-  lotIdOf,
-  lotOfId,
-  placeOfLot,
-} from '../../../../../protocol/sales/lots.ts'
+import { isLotNumber, lotIdOf, lotOfId, placeOfLot } from '../../../../../protocol/sales/lots.ts'
 import type { CommandOf, DomainState, Rejected } from '../../../core/domain.ts'
 import { refuse, refuseState } from '../../../core/refuse.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
@@ -67,10 +61,6 @@ export const relistAuctionCommand = declareBookCommand(
   },
   automatic,
 ).inBook(withStaffBook, {
-  feature({ isAutomatic, lot }) {
-    if (isAutomatic) return 'held_lots'
-    return hasLotPrefix(lot) ? 'working_lists' : 'invoices'
-  },
   ignored: ['serverId', 'isAutomatic'],
   run(context, book, command) {
     const { atMs, state } = context

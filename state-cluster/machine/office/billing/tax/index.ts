@@ -22,7 +22,6 @@ const setBuyerPremiumCommand = declareBookCommand('set_buyer_premium', 736, {
   ...ownPremiumShape,
   reason: optional(text(reasonLengthMax)),
 }).as({
-  feature: 'customer_accounts',
   run(context, given) {
     const { auctionId, basisPoints, bidderId, reason = 'The buyer has another premium', subject: by } = given
     return withStaffBook(context, given, (book) => {

@@ -113,7 +113,6 @@ export const setStandingExemptionsCommand = declareCommand('set_standing_exempti
   personId,
   decisions,
 }).as({
-  feature: 'timed_sales',
   mayRepeat: true,
   run(context, { decisions, personId }) {
     const { exemptions } = context.state

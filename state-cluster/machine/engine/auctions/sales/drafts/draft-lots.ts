@@ -11,7 +11,7 @@
 import { text } from '../../../../../../lib/wire/codec.ts'
 import type { AuctionId } from '../../../../../../protocol/ids.ts'
 import { defaultIncrements } from '../../../../../../protocol/money.ts'
-import { hasLotPrefix, isLotNumber, lotIdOf } from '../../../../../../protocol/sales/lots.ts'
+import { isLotNumber, lotIdOf } from '../../../../../../protocol/sales/lots.ts'
 import { declareCommand, runOnce } from '../../../../core/command.ts'
 import type { ApplyContext, CommandOf, DomainState, Rejected, Reply } from '../../../../core/domain.ts'
 import { refuse } from '../../../../core/refuse.ts'
@@ -135,7 +135,6 @@ export const deleteLotCommand = declareCommand('delete_lot', 195, {
   lot: text(16),
   ...resent,
 }).as({
-  feature: ({ lot }) => (hasLotPrefix(lot) ? 'working_lists' : 'catalogue'),
   /** An old retry is never run again, because the number may belong to another lot by then. */
   request: runOnce(({ lot, saleId }) => [saleId, lot]),
   run(context, command) {

@@ -12,12 +12,7 @@
 
 import { added, type Codec, mark } from '../../../../../../lib/wire/codec.ts'
 import { defaultIncrements, flattenTable, type IncrementTable } from '../../../../../../protocol/money.ts'
-import {
-  chargesOn,
-  hasFineTaxRate,
-  hasTaxRules,
-  mayCostMore,
-} from '../../../../../../protocol/sales/charges.ts'
+import { chargesOn, mayCostMore } from '../../../../../../protocol/sales/charges.ts'
 import { declareCommand } from '../../../../core/command.ts'
 import type { ApplyContext, CommandOf, DomainState, Rejected, Reply } from '../../../../core/domain.ts'
 import { refuse } from '../../../../core/refuse.ts'
@@ -29,9 +24,9 @@ import { type EditPlan, isLocked, mayHaveHiddenBids, planEdit } from '../../edit
 import { isPastClose } from '../../lifecycle.ts'
 import { recordConditions } from '../../versions.ts'
 import { type SaleTerms, saleTermsShape } from '../commands.ts'
-import { needsStaffJobs, saleFault } from '../create-sale.ts'
-import { findGuestFeature, guestTermsShape } from '../guest-terms.ts'
-import { incrementsOfSale, namesSaleDayTerms } from '../live/terms.ts'
+import { saleFault } from '../create-sale.ts'
+import { guestTermsShape } from '../guest-terms.ts'
+import { incrementsOfSale } from '../live/terms.ts'
 import { mostLots } from '../lots.ts'
 import { publishSaleAct } from '../sale-acts.ts'
 import type { Sale } from '../sales.ts'
@@ -107,23 +102,6 @@ export const editSaleCommand = declareCommand('edit_sale', 192, {
   /** Replaces the patch: ends the notice that a restore may have lost bids. */
   endsLostBids: added(mark),
 }).as({
-  feature: ({ endsLostBids, move, patch }) => {
-    if (patch.showsAdvanceBids !== undefined) return 'advance_bids'
-    if (endsLostBids) return 'unseen_closes'
-    if (patch.showsCollection !== undefined) return 'public_pickup'
-    if ((move?.keepsDelays ?? move?.postponedToMs) !== undefined) return 'interruptions'
-    if (patch.extendsAlone !== undefined || patch.allowsLowerMaximum !== undefined) return 'timed_sales'
-    if (move !== undefined) return 'moved_dates'
-    if (patch.charges?.taxesFee !== undefined) return 'traced_money'
-    if (hasTaxRules(patch.charges)) return 'customer_accounts'
-    const forGuests = findGuestFeature(patch)
-    if (forGuests !== undefined) return forGuests
-    if (patch.sections !== undefined) return 'whole_gala'
-    if (needsStaffJobs(patch)) return 'staff_jobs'
-    if (namesSaleDayTerms(patch)) return 'sale_day'
-    if (patch.requiresCard !== undefined) return 'cards'
-    return hasFineTaxRate(patch.charges) ? 'invoices' : 'catalogue'
-  },
   request: {
     content: ({ endsLostBids, move, patch, saleId, version }) => [
       saleId,

@@ -40,7 +40,6 @@ const publishSaleCommand = declareCommand('publish_sale', 193, {
   ...resent,
   reason,
 }).as({
-  feature: 'catalogue',
   /** Publishing a published sale changes nothing, so a retry is harmless. */
   request: {
     content: ({ saleId, version }) => [saleId, version ?? null],
@@ -106,7 +105,6 @@ function refusePublication(context: ApplyContext, sale: Sale): Rejected | undefi
 
 /** Publishes the next lots of a sale that is being published. */
 const publishLotsCommand = declareCommand('publish_lots', 194, { saleId: id<SaleId>(), serverId }).as({
-  feature: 'catalogue',
   mayRepeat: true,
   run: publishLots,
 })

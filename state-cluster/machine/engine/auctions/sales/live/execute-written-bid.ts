@@ -39,7 +39,6 @@ export const executeWrittenBidCommand = declareStaffCommand('execute_written_bid
   holdsBid: optional(flag),
   ...conditions,
 }).as({
-  feature: 'corrections',
   identity: ['auctionId', 'paddle', 'amount', 'holdsBid'],
   run(context, command) {
     const { state } = context

@@ -30,7 +30,6 @@ const hammerLotCommand = declareStaffCommand('hammer_lot', 320, {
   belowReserve: optional(mark),
   ...conditions,
 }).as({
-  feature: 'sale_day',
   identity: ['auctionId', 'paddle', 'belowReserve'],
   /**
    * Sells a running lot to its leading bid. Rejects with no_bid, state_changed (another paddle leads),
@@ -66,7 +65,6 @@ const hammerLotCommand = declareStaffCommand('hammer_lot', 320, {
 
 /** Closes a running lot unsold. Rejects with `bid_binding` if a paddle leads and has met the reserve. */
 const passLotCommand = declareStaffCommand('pass_lot', 321, { ...managed, ...conditions }).as({
-  feature: 'sale_day',
   identity: ['auctionId'],
   run(context, command) {
     return manageLot(context, command, (auction) => {

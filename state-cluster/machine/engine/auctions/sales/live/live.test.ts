@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest'
 import type { AuctionId, SubjectId } from '../../../../../../protocol/ids.ts'
 import type { Command } from '../../../../core/domain.ts'
-import { isApplicable } from '../../../../index.ts'
 import { isLive } from '../../../../office/billing/book.ts'
 import { reads } from '../../../../reads.ts'
 import { lot, Room, saleId, standard } from '../../../../testing/room.ts'
@@ -285,20 +284,4 @@ it('LIVE12: a paddle records the conditions that its bidder accepted', () => {
   expect(send(room, 'enter_sale', { conditionsVersion: 1 }, 'bob')).toMatchObject({ code: 'state_changed' })
   send(room, 'enter_sale', { conditionsVersion: 2 }, 'bob')
   expect(room.restart().paddle('bob')?.accepted).toEqual({ conditionsVersion: 2, atMs: room.atMs })
-})
-
-it('LIVE13: the new commands and fields need the feature', () => {
-  const commands = [
-    { type: 'create_sale', terms: { ...standard, mode: 'silent' } },
-    { type: 'edit_sale', patch: { videoUrl: null } },
-    { type: 'enter_sale', conditionsVersion: 1 },
-    { type: 'place_bid', mustNotLower: true },
-    { type: 'place_floor_bid', byTelephone: true },
-    ...['hammer_lot', 'pass_lot', 'enter_written_bid', 'withdraw_written_bid', 'enter_paper_result'].map(
-      (type) => ({ type }),
-    ),
-  ] as Command[]
-  expect(commands.filter((command) => isApplicable(command, { has: (name) => name !== 'sale_day' }))).toEqual(
-    [],
-  )
 })

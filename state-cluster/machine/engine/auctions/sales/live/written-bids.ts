@@ -80,7 +80,6 @@ const enterWrittenBidCommand = declareStaffCommand('enter_written_bid', 322, {
   reason,
   multiplier: added(count),
 }).as({
-  feature: ({ multiplier }) => (multiplier === undefined ? 'sale_day' : 'timed_sales'),
   identity: ['auctionId', 'paddle', 'kind', 'amount', 'mayLower'],
   run(context, command) {
     const { atMs, state } = context
@@ -177,7 +176,6 @@ const withdrawWrittenBidCommand = declareStaffCommand('withdraw_written_bid', 32
   ...resent,
   reason,
 }).as({
-  feature: 'sale_day',
   identity: ['auctionId', 'paddle'],
   run(context, command) {
     return changeWritten(context, command, (auction, sale) => {

@@ -41,8 +41,6 @@ export const controlSaleCommand = declareCommand('control_sale', 432, {
   /** With `close`: the lots are withdrawn instead of sold. */
   withdraws: added(mark),
 }).as({
-  feature: ({ section, withdraws }) =>
-    withdraws ? 'one_position' : section === undefined ? 'corrections' : 'whole_gala',
   request: {
     content: ({ action, endedWithinMs, saleId, section, spanMs, version, withdraws }) => [
       saleId,

@@ -34,7 +34,6 @@ export function startTask(
 /** Takes the next step of the sale's task, if it is unfinished. */
 export const continueSaleTaskCommand = declareCommand('continue_sale_task', 433, { saleId: id<SaleId>() }).as(
   {
-    feature: 'corrections',
     mayRepeat: true,
     run(context, { saleId }) {
       const sale = context.state.sales.get(saleId)
