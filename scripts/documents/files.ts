@@ -2,7 +2,7 @@
  * The generated files: the API documents, the clients' calls, and the pictures for `martillo demo`.
  *
  * `npm run tool -- documents` writes them, and a test checks that they are up to date. A document's version
- * is the date of its last change. Source: docs/operating/compatibility.md, "Within version 1".
+ * is the date of its last change. Source: docs/operating/compatibility.md, "What we promise".
  */
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'

@@ -2,7 +2,7 @@
  * Converts the zod schemas in `protocol/` to JSON Schema.
  *
  * Published schemas are open, so that responses can gain fields. Strict schemas, for tests, reject unknown
- * fields. Source: JSON Schema 2020-12; docs/operating/compatibility.md, "Within version 1".
+ * fields. Source: JSON Schema 2020-12; docs/operating/compatibility.md, "What we promise".
  */
 import { z } from 'zod'
 

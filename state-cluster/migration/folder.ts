@@ -135,6 +135,6 @@ function refuseUnsafe(source: StoreReader, meta: StoreMeta, state: string, optio
     `${subject} as one node of a cluster, and a cluster migrates as a whole. The data is intact and unchanged. ` +
       'Either take a backup with the old version and run `martillo state restore` with it on every node, or stop all nodes, ' +
       'run `martillo state recover` on the node whose log ends last (highest term, then highest index), and let the others ' +
-      `join it with empty folders. This log ends at ${ends.join('; ')}. See "Upgrade from 0.1.0" in docs/operating/compatibility.md`,
+      `join it with empty folders. This log ends at ${ends.join('; ')}. See "Upgrade from 0.1.0" in CHANGELOG.md`,
   )
 }
