@@ -1,5 +1,6 @@
 /** Lots that wait for their bidders, as staff and guests see them. The server's clock stands still, so the wait does not end. */
 import { dirname, join } from 'node:path'
+import { range } from 'es-toolkit'
 import { expect, onTestFinished, test } from 'vitest'
 import type { GroupId, ServerId } from '../../protocol/ids.ts'
 import { TestHouse } from '../../server/testing/test-server.ts'
@@ -43,6 +44,16 @@ test.runIf(hasChromium())(
     }
     for (const name of ['Close now', 'Extend everything']) await page.getByRole('button', { name }).waitFor()
     await keepScreenshot(page, 'delayed-close')
+
+    const report = (fields: object) =>
+      cluster.propose(groupId, { type: 'conduct', serverId, epoch: 1, service: 'serving', ...fields })
+    await report({ bidders: range(20) })
+    await report({ hasStalled: true })
+    await waitForText(page, 'lots stay open until one is back')
+    await page.goto(`${house.server.url}/#/manage/${id}`)
+    await page.getByRole('link', { name: 'Pause, extend or close the sale' }).waitFor()
+    await waitForText(page, 'lots stay open until one is back')
+    await keepScreenshot(page, 'delayed-close-overview')
 
     await page.setViewportSize({ width: 390, height: 844 })
     await page.goto(`${house.server.url}/#/sale/${id}`)

@@ -110,16 +110,15 @@ export const spanish: Readonly<Record<string, string>> = {
     'El servidor está demasiado ocupado para algunas pujas, y los postores necesitan tiempo para reenviarlas.',
   'There was an interruption, so everybody gets a little more time to bid.':
     'Hubo una interrupción, así que todos tienen un poco más de tiempo para pujar.',
-  'The bidders have lost their connections, and no bidder has reached the server since. After ten minutes, timed lots move to a later day.':
-    'Los postores han perdido la conexión, y desde entonces ningún postor ha llegado al servidor. A los diez minutos, los lotes con hora de cierre pasan a otro día.',
+  'The bidders have lost their connections, and lots stay open until one is back. If nobody is back within ten minutes, timed lots move to a later day.':
+    'Los postores han perdido la conexión, y los lotes siguen abiertos hasta que vuelva alguno. Si nadie vuelve en diez minutos, los lotes con hora de cierre pasan a otro día.',
   'The sale’s pages warn bidders that bids may be missing.':
     'Las páginas del remate avisan a los postores de que pueden faltar pujas.',
   'Take down the warning': 'Quitar el aviso',
   'Take down the warning only if no bids are missing, or if you have entered the known results. You cannot put it back.':
     'Quita el aviso solo si no faltan pujas, o si ya has anotado los resultados conocidos. No podrás volver a ponerlo.',
   'Bidders no longer see the warning.': 'Los postores ya no ven el aviso.',
-  'Lots will close by themselves. You can also close or extend them here.':
-    'Los lotes se cerrarán solos. También puede cerrarlos o prorrogarlos aquí.',
+  'Pause, extend or close the sale': 'Pausar, prorrogar o cerrar el remate',
   'Time for checkout': 'Es hora de cobrar',
   'No lot is open any more. See who still has to pay, and hand over the lots.':
     'Ya no hay lotes abiertos. Mira quién falta por pagar y entrega los lotes.',

@@ -1,6 +1,7 @@
 /** Tells staff that a sale's lots are being kept open after a failure or an overload, and why. */
-import type { JSX } from 'preact'
+import type { ComponentChildren, JSX } from 'preact'
 import { useLayoutEffect, useState } from 'preact/hooks'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
 import type { TopicValues } from '../../../protocol/socket/topics.ts'
 import { t } from '../base/text.ts'
@@ -12,11 +13,15 @@ type Recovery = TopicValues['recovery']
 /** A lot's new close may reach the page before the recovery's new end does, and the notice must not flicker. */
 const nearMs = 30_000
 
-const reasons = {
-  returning: t`Bidders are reconnecting after an interruption, and some are still waiting for their lots.`,
-  busy: t`The server is too busy for some bids, and bidders need time to send them again.`,
-  unreachable: t`The bidders have lost their connections, and no bidder has reached the server since. After ten minutes, timed lots move to a later day.`,
-  recovering: t`There was an interruption, so everybody gets a little more time to bid.`,
+/** Says why the lots wait, and what ends the wait. */
+function explainWait({ awaitsVisitor, waitsFor }: Recovery): string {
+  if (awaitsVisitor)
+    return t`The bidders have lost their connections, and lots stay open until one is back. If nobody is back within ten minutes, timed lots move to a later day.`
+  if (waitsFor === 'busy')
+    return t`The server is too busy for some bids, and bidders need time to send them again.`
+  if (waitsFor === 'returning')
+    return t`Bidders are reconnecting after an interruption, and some are still waiting for their lots.`
+  return t`There was an interruption, so everybody gets a little more time to bid.`
 }
 
 /** Null unless lots are being kept open. Only a topic reports this. */
@@ -27,22 +32,26 @@ export function useRecovery(saleId: SaleId): Recovery | null {
   return recovery
 }
 
-/** `nextClosesAt` is the sale's next close. A sale that closes well after the recovery needs no notice. */
-export function RecoveryNotice({
-  saleId,
-  nextClosesAt,
-}: {
+interface NoticeProps {
   readonly saleId: SaleId
-  readonly nextClosesAt: number
-}): JSX.Element | null {
+  readonly lots: readonly { readonly view: AuctionView }[]
+  /** A way to the controls, for a page that has none. */
+  readonly children?: ComponentChildren
+}
+
+/** A sale that closes well after the recovery needs no notice. */
+export function RecoveryNotice({ children, lots, saleId }: NoticeProps): JSX.Element | null {
   const recovery = useRecovery(saleId)
-  if (recovery === null || nextClosesAt > recovery.until + nearMs) return null
+  if (recovery === null) return null
+  const isDelayed = lots.some(
+    ({ view }) => view.status === 'open' && !view.live && view.closesAt <= recovery.until + nearMs,
+  )
+  if (!isDelayed) return null
+
   return (
     <Panel title={t`Closing is delayed`}>
-      <p role="status">
-        {reasons[recovery.awaitsVisitor ? 'unreachable' : (recovery.waitsFor ?? 'recovering')]}
-      </p>
-      <p>{t`Lots will close by themselves. You can also close or extend them here.`}</p>
+      <p role="status">{explainWait(recovery)}</p>
+      {children}
     </Panel>
   )
 }

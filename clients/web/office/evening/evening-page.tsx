@@ -63,7 +63,7 @@ function Evening(props: CatalogueProps): JSX.Element {
         <div class="evening">
           <div class="stack">
             {isOver && <ToCheckout id={id} />}
-            {next[0] && <RecoveryNotice saleId={id} nextClosesAt={next[0].closesAt} />}
+            <RecoveryNotice saleId={id} lots={lots} />
             <Panel title={t`Bidding`}>
               {sale.sections && <Sections {...props} />}
               <TimeControls {...props} />

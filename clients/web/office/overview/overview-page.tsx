@@ -15,6 +15,7 @@ import { QrCode } from '../../base/ui/qr-code.tsx'
 import { unsavedForms } from '../../base/unsaved.ts'
 import { Link, LocalLinkWarning, More, Panel } from '../../staff/parts.tsx'
 import { Permitted } from '../../staff/permissions.tsx'
+import { RecoveryNotice } from '../../staff/recovery.tsx'
 import { ChangeDateButton } from '../catalogue/change-date.tsx'
 import { CallOffButton } from '../catalogue/close-lots.tsx'
 import { Schedule } from '../catalogue/publish.tsx'
@@ -59,6 +60,11 @@ function Overview(props: CatalogueProps): JSX.Element {
       )}
       <div class="overview">
         <div class="stack">
+          <RecoveryNotice saleId={id} lots={lots}>
+            <div class="actions">
+              <Link to={routeToSalePage(id, 'evening')} label={t`Pause, extend or close the sale`} />
+            </div>
+          </RecoveryNotice>
           <Panel title={t`What to do next`}>
             <ol class="overview-stages" aria-label={t`Stage`}>
               {Object.entries(stageNames).map(([one, name]) => (
