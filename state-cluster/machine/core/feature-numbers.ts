@@ -124,4 +124,6 @@ export const featureNumbers = {
   returning_bidders: 56,
   /** Written bids wait for the call, and a lot that never opened reopens as uncalled or scheduled. */
   waiting_book: 57,
+  /** Revoking a buyer's tokens also pauses their webhooks, until each is saved again. */
+  paused_webhooks: 58,
 } as const satisfies Readonly<Record<string, number>>
