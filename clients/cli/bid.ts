@@ -386,7 +386,7 @@ function printOutcome(target: Target, view: AuctionView, outcome: Outcome, io: I
     const { price, askingBid, you } = outcome
     const limit = factsOfFormat(view.format).direction === 'falling' ? 'minimum' : 'maximum'
     const own = you.maxBid === undefined ? '' : `, your ${limit} is ${money(you.maxBid)}`
-    const later = takesAdvanceBids(view) ? '; bidding continues in the room' : ''
+    const later = takesAdvanceBids(view) ? '; the room and written bids compete when the lot is called' : ''
     if (you.status === 'won') printLine(io, `sold to you for ${money(price)}`)
     else if (you.status === 'none') printLine(io, sealedText(view, you))
     else if (you.status === 'winning')

@@ -83,7 +83,7 @@ test.runIf(here).each(Object.entries(screens))(
     await direct(lot(1), 'written-bid', { paddle: 2, amount: 15_000 })
     await operator.manage(lot(3), 'cancel')
     const page = await open(ada.token, `sale/${id}`, { viewport, locale: 'en-US' })
-    await waitForText(page, 'Your lot 5 is 4 lots away')
+    await expect.poll(() => page.locator('.own-turn').textContent()).toMatch(/^Your lot 5(: from| waits)/)
     await expect.poll(() => readRows(page, '.latest-bid')).toEqual(['Paddle 2 $100'])
     expect(await page.getByText('Live now').count()).toBe(0)
     await keepScreenshot(page, `live/before-${name}`)
@@ -104,7 +104,7 @@ test.runIf(here).each(Object.entries(screens))(
     await direct(lot(1), 'floor-bid', { amount: 16_000, source: 'telephone' })
     await ada.http.placeBid({ auctionId: lot(1), amount: 17_000 })
     await direct(lot(1), 'floor-bid', { amount: 18_000, paddle: 2 })
-    const bids = ['Paddle 2 Room $180', 'You $170', 'Telephone $160', 'Paddle 2 $120', 'Room Outbid']
+    const bids = ['Paddle 2 Room $180', 'You $170', 'Telephone $160', 'Paddle 2 $120', 'Room Underbid']
     await expect.poll(() => readRows(page, '.latest-bid')).toEqual(bids)
     expect(await measure(page)).toEqual(places)
     await keepScreenshot(page, `live/during-${name}`)

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest'
+import type { AuctionView, Standing } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { view } from '../../core/testing/frames.ts'
-import { acceptedWords, readBid, rejectedWords, submitWords } from './bid-words.ts'
+import { acceptedWords, contextOf, readBid, rejectedWords, submitWords } from './bid-words.ts'
 
 const auction = view({ askingBid: 1_000, currency: 'USD' })
 
@@ -21,6 +22,25 @@ describe('a typed bid', () => {
     const context = { auction, you: { status: 'winning', maxBid: 2_000 }, least: 2_100 } as const
     expect(readBid('20.00', context)).toMatchObject({ ok: false })
     expect(readBid('20.01', context)).toEqual({ ok: true, amount: 2_001 })
+  })
+
+  it('BID14: is never an amount that the server would round, and the steps beside it are offered', () => {
+    const ladder = { increments: [{ from: 0, step: 2_000 }], bidsOnLadder: true } as const
+    const read = (typed: string, terms: Partial<AuctionView>, you: Standing = { status: 'none' }) =>
+      readBid(typed, contextOf(view({ currency: 'USD', ...ladder, ...terms }), you))
+
+    expect(read('250', { askingBid: 10_000 })).toEqual({
+      ok: false,
+      fault: 'Bids go in steps. Choose $240.00 or $260.00.',
+      steps: [24_000, 26_000],
+    })
+    expect(read('240', { askingBid: 10_000 }).ok).toBe(true)
+    expect(read('105', { askingBid: 10_500 }).ok).toBe(true)
+    expect(read('110', { askingBid: 10_500 })).toMatchObject({ steps: [10_500, 12_000] })
+    expect(read('250', { askingBid: 12_000 }, { status: 'winning', maxBid: 24_000 })).toMatchObject({
+      steps: [26_000],
+    })
+    expect(read('250', { askingBid: 25_500, format: 'reverse' })).toMatchObject({ steps: [24_000, 25_500] })
   })
 
   it('may be below a maximum that was outbid', () => {

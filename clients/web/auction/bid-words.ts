@@ -2,6 +2,7 @@
  * Pure functions that validate a typed bid and word the bid box's messages.
  *
  * A valid amount meets the asking bid. If the reader leads, it must also go beyond their current limit.
+ * On a ladder, it must be a step.
  */
 import { isBiddingOpen } from '../../../protocol/auctions/advance-bids.ts'
 import type { AuctionView, Standing } from '../../../protocol/auctions/auction-view.ts'
@@ -11,11 +12,12 @@ import { bidMoney } from '../base/bid-money.ts'
 import { plainAmount, typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { isAwaited, isFalling, isHidden, isSecret, sentenceOf, unitsOf, wayInWords } from '../base/words.ts'
-import { leastBid } from './raises.ts'
+import { leastBid, listNearestSteps } from './raises.ts'
 
 export type BidRead =
   | { readonly ok: true; readonly amount: Amount }
-  | { readonly ok: false; readonly fault: string }
+  /** `steps` are the amounts to offer instead of one that the server would round. */
+  | { readonly ok: false; readonly fault: string; readonly steps?: readonly Amount[] }
 
 /** The state against which a bid is validated. */
 export interface BidContext {
@@ -51,8 +53,13 @@ export function readBid(typed: string, { auction, you, least }: BidContext): Bid
       ok: false,
       fault: t`You are already in the lead with a ${limit} of ${bidMoney(you.maxBid, auction)}. A new bid must improve on that.`,
     }
-  return { ok: true, amount }
+
+  const steps = listNearestSteps(auction, amount, least)
+  return steps.length > 0 ? { ok: false, fault: stepsWords(steps, auction), steps } : { ok: true, amount }
 }
+
+export const stepsWords = (steps: readonly Amount[], auction: AuctionView): string =>
+  t`Bids go in steps. Choose ${steps.map((step) => bidMoney(step, auction)).join(t` or `)}.`
 
 /** Whether the reader has placed a sealed bid. */
 export const hasSealedBid = ({ commitment, maxBid }: Standing): boolean =>

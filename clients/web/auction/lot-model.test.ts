@@ -272,8 +272,9 @@ describe('how the reader stands, in a line', () => {
     const lot = view({ status: 'scheduled', live: true, showsAdvanceBids: true, reserve: 'not_met' })
     expect(titleOf(lot, { status: 'winning' })).toMatchObject({
       title: 'You lead so far',
-      text: 'Bidding continues in the room. The reserve has not been met yet.',
+      text: 'The room and written bids compete when the lot is called. The reserve has not been met yet.',
     })
+    expect(standingOf({ ...emptyLot, auction: lot }, 'May 4')?.text).toMatch(/^Live bidding starts May 4\./)
   })
 
   it('says what would be enough, and why leading may not be', () => {

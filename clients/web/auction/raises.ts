@@ -7,6 +7,8 @@ import {
   type Amount,
   defaultIncrements,
   type IncrementTable,
+  rungAtOrAbove,
+  rungAtOrBelow,
   stepDown,
   stepUp,
 } from '../../../protocol/money.ts'
@@ -33,6 +35,19 @@ export function leastBid(moving: Moving, askingBid: Amount, leadingLimit?: Amoun
   if (leadingLimit === undefined) return askingBid
   const next = beyond(moving, leadingLimit)
   return isFalling(moving) ? Math.min(askingBid, next) : Math.max(askingBid, next)
+}
+
+/**
+ * The steps on either side of an amount that the server would round, lowest first. A step that is weaker than `least` is
+ * replaced by it. Empty if the amount counts as it is.
+ */
+export function listNearestSteps(moving: Moving, amount: Amount, least: Amount): readonly Amount[] {
+  const { bidsOnLadder, currency, increments = defaultIncrements(currency) } = moving
+  const rungs = [rungAtOrBelow(increments, amount), rungAtOrAbove(increments, amount)]
+  if (!bidsOnLadder || amount === least || rungs[0] === amount) return []
+
+  const stronger = isFalling(moving) ? Math.min : Math.max
+  return [...new Set(rungs.map((rung) => stronger(rung, least)))]
 }
 
 /** Returns up to three amounts, starting at `least`. */

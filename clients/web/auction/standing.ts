@@ -27,7 +27,8 @@ export interface StandingLine {
   readonly text: string
 }
 
-export function standingOf(state: LotState): StandingLine | undefined {
+/** `callTime` is when the auctioneer is due to start on a live lot's section, if that is still ahead. */
+export function standingOf(state: LotState, callTime?: string): StandingLine | undefined {
   const { auction, you } = state
   if (auction === undefined) return undefined
   if (isStale(state)) return staleLine(state)
@@ -72,7 +73,8 @@ export function standingOf(state: LotState): StandingLine | undefined {
       }
     case 'scheduled':
       if (auction.showsAdvanceBids) {
-        const later = t`Bidding continues in the room.`
+        const when = callTime ? t`Live bidding starts ${callTime}.` : ''
+        const later = `${when} ${t`The room and written bids compete when the lot is called.`}`.trim()
         if (you.status === 'outbid') return outbid
         return you.status === 'winning'
           ? { tone: 'good', title: t`You lead so far`, text: `${later} ${lead}` }

@@ -912,7 +912,11 @@ export const spanish: Readonly<Record<string, string>> = {
   'Your sold items': 'Tus ventas',
   'Your title': 'Tu título',
   Zoom: 'Ampliar',
-  'Bidding continues in the room.': 'Las pujas continúan en la sala.',
+  'Live bidding starts {0}.': 'Las pujas en directo empiezan el {0}.',
+  'The room and written bids compete when the lot is called.':
+    'La sala y las pujas por escrito compiten cuando sale el lote.',
+  'Bids go in steps. Choose {0}.': 'Las pujas van por tramos. Elige {0}.',
+  ' or ': ' o ',
   'Open for advance bids': 'Se admiten pujas anticipadas',
   'You lead so far': 'Por ahora vas ganando',
 }

@@ -24,10 +24,12 @@ interface AmountProps {
   readonly draft: BidDraft
   readonly input: RefObject<HTMLInputElement | null>
   readonly isInvalid: boolean
+  /** Replace the usual suggestions while the typed amount lies between two steps. */
+  readonly steps: readonly Amount[] | undefined
   readonly onChange: () => void
 }
 
-export function AmountEntry({ context, draft, input, isInvalid, onChange }: AmountProps): JSX.Element {
+export function AmountEntry({ context, draft, input, isInvalid, steps, onChange }: AmountProps): JSX.Element {
   const { auction, least } = context
   const { currency } = auction
   useLayoutEffect(() => {
@@ -58,7 +60,7 @@ export function AmountEntry({ context, draft, input, isInvalid, onChange }: Amou
         />
       </div>
       <fieldset class="quick" aria-label={t`Suggested amounts`}>
-        {raises(auction, least).map((amount) => (
+        {(steps ?? raises(auction, least)).map((amount) => (
           <button
             key={amount}
             type="button"

@@ -121,9 +121,23 @@ function useBidForm({ feed, context, sale, paddle, onJoin, isLoading, isCompact 
     state.outcome === dismissed.value
       ? undefined
       : describeOutcome(state, context, feed.app.session.serverNowMs())
-  const isInvalid = fault.value !== undefined
-  const message: Message | undefined = isInvalid ? { text: fault.value ?? '', tone: 'bad' } : outcome
-  return { draft, kind, input, unitsInput, isFree, isInvalid, message, submit, clearMessage }
+  // Other faults wait for the tap, but the button must never show an amount that the server would round.
+  const read = readBid(draft.text, context)
+  const rounded = !read.ok && read.steps ? read : undefined
+  const text = fault.value ?? rounded?.fault
+  const message: Message | undefined = text === undefined ? outcome : { text, tone: 'bad' }
+  return {
+    draft,
+    kind,
+    input,
+    unitsInput,
+    isFree,
+    isInvalid: text !== undefined,
+    steps: rounded?.steps,
+    message,
+    submit,
+    clearMessage,
+  }
 }
 
 type PartProps = BidFormProps & { readonly form: ReturnType<typeof useBidForm> }
@@ -138,7 +152,7 @@ export function BidForm(props: BidFormProps): JSX.Element {
   const form = useBidForm(props)
   const { draft, kind, message } = form
   const isPending = feed.state.value.pending !== undefined
-  const typed = typedAmount(draft.text, auction.currency)
+  const typed = typedAmount(form.steps ? '' : draft.text, auction.currency)
   // A price that falls with the clock can only be accepted.
   const fields = auction.schedule === undefined && <Fields {...props} form={form} />
   const help = hasKinds(auction) && (
@@ -220,6 +234,7 @@ function Fields({ context, form }: PartProps): JSX.Element {
         draft={form.draft}
         input={form.input}
         isInvalid={form.isInvalid}
+        steps={form.steps}
         onChange={form.clearMessage}
       />
     </>

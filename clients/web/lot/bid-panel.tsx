@@ -7,6 +7,7 @@ import { useLayoutEffect, useRef } from 'preact/hooks'
 import { type Announced, Announcements, useWarning } from '../auction/announcements.tsx'
 import { Banner } from '../auction/banner.tsx'
 import { contextOf, takesBids } from '../auction/bid-words.ts'
+import { describeCallTime } from '../auction/call-time.ts'
 import { isStale } from '../auction/lot-model.ts'
 import type { SaleVisit } from '../auction/sale-visit.ts'
 import { type StandingLine, standingOf } from '../auction/standing.ts'
@@ -52,6 +53,7 @@ export function BidPanel(props: BidPanelProps): JSX.Element | null {
   const isRoomOnly = auction.live && visit?.sale?.sections?.find(({ id }) => id === auction.section)?.roomOnly
   // The usual line would invite a bid that only the room can make.
   const waitsForRoom = isRoomOnly && auction.status === 'scheduled' && state.you.status === 'none' && !stale
+  const callTime = describeCallTime(visit?.sale, auction.section, feed.app.session.serverNowMs())
   const { askingBid, openingBid, schedule } = auction
   return (
     <section
@@ -74,7 +76,7 @@ export function BidPanel(props: BidPanelProps): JSX.Element | null {
         />
       )}
       <Announcements said={said} auction={auction} />
-      <Banner line={props.standing ?? (waitsForRoom ? undefined : standingOf(state))} />
+      <Banner line={props.standing ?? (waitsForRoom ? undefined : standingOf(state, callTime))} />
       {isRoomOnly && takesBids(auction) && <p>{t`Raise your paddle in the room to bid on this lot.`}</p>}
       {hasForm && !isRoomOnly && takesBids(auction) && (
         <BidForm

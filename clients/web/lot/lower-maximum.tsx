@@ -7,6 +7,8 @@ import type { AuctionView, Standing } from '../../../protocol/auctions/auction-v
 import { findLoweringEnd } from '../../../protocol/auctions/lowering.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import { callRoute } from '../../core/api/call.ts'
+import { stepsWords } from '../auction/bid-words.ts'
+import { listNearestSteps } from '../auction/raises.ts'
 import { bidMoney } from '../base/bid-money.ts'
 import { plainAmount, typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
@@ -77,6 +79,8 @@ function LoweringDialog({
         'maximum',
         t`Enter at least ${describe(price)}, and less than ${describe(maxBid)}.`,
       )
+    const steps = listNearestSteps(auction, amount, price).filter((step) => step < maxBid)
+    if (steps.length > 0) throw new FieldError('maximum', stepsWords(steps, auction))
 
     const reply = await callRoute(http, 'POST /auctions/:id/lower-maximum', { id, body: { amount } })
     say(t`Your maximum is now ${describe(reply.you.maxBid ?? amount)}.`, 'good')

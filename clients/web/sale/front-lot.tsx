@@ -150,7 +150,9 @@ export function FrontLot({ lot, lots, visit, marks, said, onChange, children }: 
       {lot.live && (
         <>
           <div class="front-next">{live && <live.NextLots front={lot} lots={lots} marks={marks} />}</div>
-          <div class="front-turn">{live && <live.OwnTurn front={lot} lots={lots} marks={marks} />}</div>
+          <div class="front-turn">
+            {live && <live.OwnTurn front={lot} lots={lots} marks={marks} sale={visit.sale} />}
+          </div>
         </>
       )}
     </section>

@@ -36,5 +36,8 @@ export const spanish: Readonly<Record<string, string>> = {
   '{0} lots to go': 'Quedan {0} lotes',
   'Your lot {0} is next': 'Tu lote {0} es el siguiente',
   'Your lot {0} is {1} lots away': 'Faltan {1} lotes para tu lote {0}',
+  'Your lot {0}: from {1}': 'Tu lote {0}: desde el {1}',
+  'Your lot {0} waits for the sale to start': 'Tu lote {0} espera al inicio de la subasta',
+  Underbid: 'Puja inferior',
   'One moment, please': 'Un momento, por favor',
 }

@@ -20,10 +20,13 @@ const bidsRead = 100
 
 const sourceWords = { room: t`Room`, telephone: t`Telephone` }
 
-function listLatestLines({ history }: LotState): HistoryLine[] {
-  const bids = history.slice(-bidsRead).map(({ atMs, ...bid }) => ({ ...bid, serverTime: atMs }))
+/** A leader is not shown their own earlier bid as beaten, because a glance would take that for their standing. */
+function listLatestLines(state: LotState): HistoryLine[] {
+  const isLeader = state.you.status === 'winning' || state.you.status === 'won'
+  const bids = state.history.slice(-bidsRead).map(({ atMs, ...bid }) => ({ ...bid, serverTime: atMs }))
   return listHistory(bids)
     .filter(({ kind }) => kind !== 'raised')
+    .filter(({ bidder, kind, seq }) => !(isLeader && kind === 'outbid' && isOwnAlias(state, bidder, seq)))
     .slice(-linesShown)
     .reverse()
 }
@@ -45,7 +48,7 @@ function BidLine({ line, auction, isOwn }: BidLineProps): JSX.Element {
         {source && <span class="latest-bid-source">{sourceWords[source]}</span>}
       </span>
       <span class="latest-bid-amount" data-outbid={kind === 'outbid' || undefined}>
-        {amount === undefined ? t`Outbid` : <LotPrice amount={amount} lot={asBidOn(auction)} short />}
+        {amount === undefined ? t`Underbid` : <LotPrice amount={amount} lot={asBidOn(auction)} short />}
       </span>
       {retracted && <span class="visually-hidden">{t`retracted`}</span>}
     </li>

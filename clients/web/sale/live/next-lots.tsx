@@ -8,11 +8,14 @@ import { useLayoutEffect, useMemo } from 'preact/hooks'
 import type { AuctionView } from '../../../../protocol/auctions/auction-view.ts'
 import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
 import { lotIdOf, lotOfId } from '../../../../protocol/sales/lots.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { shareWatchList } from '../../auction/account-watch-list.ts'
 import { headline } from '../../auction/auction-card.ts'
+import { describeCallTime } from '../../auction/call-time.ts'
 import { markCard, markInWords, type OwnMark, type OwnMarks, outdateMark } from '../../auction/own-mark.ts'
 import { openPageBoard } from '../../auction/page-board.ts'
 import { numberOf } from '../../auction/sale-lots.ts'
+import { findLiveUntil } from '../../auction/sale-progress.ts'
 import { hashOf } from '../../base/route.ts'
 import { plural, t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -97,8 +100,30 @@ export function NextLots(props: QueueProps): JSX.Element | null {
   )
 }
 
+interface TurnProps extends QueueProps {
+  readonly sale: SaleBody | null | undefined
+}
+
+/** Says when a lot will be called, unless the auctioneer is already on the way to it. */
+function useWaitWords({ front, lots, sale }: TurnProps, id: AuctionId | undefined): string | undefined {
+  const nowMs = useApp().session.serverNowMs()
+  // Only the lot's card names its section.
+  const hasSections = sale?.sections !== undefined
+  useLayoutEffect(() => (id && hasSections ? lots.show(id, lots.ids) : undefined), [lots, id, hasSections])
+  if (id === undefined) return undefined
+
+  const { section } = lots.get(id) ?? front
+  const liveUntilMs = front.status === 'scheduled' ? findLiveUntil(lots.summary?.live) : Infinity
+  if (liveUntilMs > nowMs && section === front.section) return undefined
+
+  const number = lotOfId(id)?.number ?? ''
+  const callTime = describeCallTime(sale, section, nowMs)
+  if (callTime !== undefined) return t`Your lot ${number}: from ${callTime}`
+  return liveUntilMs === 0 ? t`Your lot ${number} waits for the sale to start` : undefined
+}
+
 /** The reader's own lots are those with their bid, and those on their watch list. */
-export function OwnTurn(props: QueueProps): JSX.Element {
+export function OwnTurn(props: TurnProps): JSX.Element {
   const { front, marks } = props
   const app = useApp()
   const watched = new Set(useShared(() => shareWatchList(app)).ids.value)
@@ -108,12 +133,16 @@ export function OwnTurn(props: QueueProps): JSX.Element {
 
   const id = waiting[at]
   const number = (id && lotOfId(id)?.number) ?? ''
-  const words = at === 0 ? t`Your lot ${number} is next` : t`Your lot ${number} is ${at + 1} lots away`
+  const waitWords = useWaitWords(props, id)
+  const isNext = at === 0 && waitWords === undefined
+  const words = isNext
+    ? t`Your lot ${number} is next`
+    : (waitWords ?? t`Your lot ${number} is ${at + 1} lots away`)
   const count = waiting.length
   return (
     <>
       {id !== undefined && (
-        <a key={id} class="own-turn" href={hashOf({ page: 'auction', id })} data-next={at === 0 || undefined}>
+        <a key={id} class="own-turn" href={hashOf({ page: 'auction', id })} data-next={isNext || undefined}>
           <Icon name="clock" />
           <span>{words}</span>
         </a>
@@ -123,7 +152,7 @@ export function OwnTurn(props: QueueProps): JSX.Element {
       )}
       {/* A listener is told once for each of their lots, and not at every call. */}
       <p class="visually-hidden" aria-live="polite">
-        {at === 0 && words}
+        {isNext && words}
       </p>
     </>
   )
