@@ -80,11 +80,12 @@ export const pages: readonly Visit[] = [
   {
     name: 'The home page',
     reader: 'regular',
-    read: (get) =>
+    read: (get, { todayId }) =>
       getAll(
         get,
         '/sales?current=true&newest=12',
-        '/sales?limit=1',
+        `/sales/${todayId}/index?show=coming`,
+        '/markets',
         '/auctions?status=open&order=closing&item=picture&limit=24',
       ),
   },

@@ -1,3 +1,2 @@
-/** The pages that list lots. They share most of their code, so they are one download (see vite.config.ts). */
-export { ListPage } from './browse/list-page.tsx'
+/** A sale's page with its cards of lots, which the home page uses too. They are one download (see vite.config.ts). */
 export { SalePage } from './sale/sale-page.tsx'

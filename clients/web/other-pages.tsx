@@ -10,7 +10,7 @@ import { mayOpen } from './base/page-access.ts'
 import type { Route } from './base/route.ts'
 import type { RecordsPageName } from './office/frame/office-menu.tsx'
 
-type OpenPage = 'account' | 'auction' | 'list' | 'sale' | 'sales' | 'watching'
+type OpenPage = 'account' | 'auction' | 'home' | 'list' | 'sale' | 'sales' | 'watching'
 
 export async function loadOtherPage(
   app: App,

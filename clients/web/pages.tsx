@@ -28,12 +28,16 @@ export async function loadPage(app: App, route: Route): Promise<JSX.Element> {
         </DraftPreview>
       )
     }
+    case 'home': {
+      const { HomePage } = await import('./home/pages.ts')
+      return <HomePage />
+    }
     case 'list': {
-      const { ListPage } = await import('./bidder-pages.ts')
+      const { ListPage } = await import('./home/pages.ts')
       return <ListPage filter={route.filter} />
     }
     case 'sales': {
-      const { SalesPage } = await import('./browse/sales-page.tsx')
+      const { SalesPage } = await import('./home/pages.ts')
       return <SalesPage />
     }
     case 'sale': {

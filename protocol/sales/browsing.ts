@@ -19,6 +19,7 @@ const liveSummary = z.strictObject({
     .string()
     .describe('The live lots that wait for their call, in catalogue order, such as `4..24,24A`'),
   current: z.string().exactOptional().describe('The lot that is being called'),
+  lastCalled: z.string().exactOptional().describe('The lot that the auctioneer called last'),
   lastCalledAt: instantMs.exactOptional().describe('When the auctioneer last called a lot'),
 })
 export type LiveSummary = z.infer<typeof liveSummary>

@@ -95,10 +95,10 @@ test.runIf(hasChromium())('a new organiser is led to a published sale on their o
 
   const guest = await journey.visit('phone', address)
   await waitForText(guest, /€50/)
-  await findLink(guest, 'Sales').waitFor()
+  await findLink(guest, 'All sales and results').waitFor()
   await expect.poll(() => guest.title()).toBe('Our first auction · Friends of the <Harbour>')
   const links = await guest.getByRole('navigation', { name: 'Main' }).getByRole('link').allInnerTexts()
-  expect(links).toEqual(['Sales', 'Sign in'])
+  expect(links).toEqual(['Sign in'])
   const logoAddress = await guest.locator('.brand-logo').getAttribute('src')
   expect(logoAddress).toMatch(/^\.\/pictures\/uploads\/.+\.png$/)
   await expect.poll(() => guest.locator('link[rel=icon]').getAttribute('href')).toBe(logoAddress)

@@ -143,20 +143,14 @@ test.runIf(here)('a withdrawn lot moves to another sale', async () => {
   expect(await findPanel(page, 'Withdrawn lots').count()).toBe(0)
 })
 
-test.runIf(here)("the home page shows live prices on a phone's first screen, below three sales", async () => {
+test.runIf(here)("the home page shows live prices on a phone's first screen", async () => {
   const visitor = await openPhone()
   await visitor.goto(house.url)
-  await expect.poll(() => visitor.locator('.sale-card').count()).toBe(3)
+  await visitor.locator('.home-row .lot-card').first().waitFor()
   const prices = visitor.locator('.lot-card-price')
   await expectOnFirstScreen(prices.nth(0))
   await expectOnFirstScreen(prices.nth(1))
   expect(await prices.nth(0).textContent()).toBe('$100')
-
-  await visitor.locator('.sale-card-when', { hasText: 'closes' }).first().waitFor()
-  const isTimeCut = await visitor.evaluate<boolean>(
-    "[...document.querySelectorAll('.sale-card-when')].some((line) => line.scrollWidth > line.clientWidth)",
-  )
-  expect(isTimeCut).toBe(false)
   await inspect('home', visitor)
 })
 

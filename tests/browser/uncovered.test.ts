@@ -127,7 +127,13 @@ describe.runIf(here).each([
     await expectNothingHidden(bidder, 'live', `sale/${live}`)
     await bidder.evaluate(`location.hash = '#/sale/${timed}'`)
     await waitForText(bidder, 'Dinner is served')
-    const bidderPages = { sale: `sale/${timed}`, lot: `auction/${timedLot}`, bids: 'bids', home: '' }
+    const bidderPages = {
+      sale: `sale/${timed}`,
+      lot: `auction/${timedLot}`,
+      bids: 'bids',
+      home: '',
+      lots: 'lots',
+    }
     for (const [name, address] of Object.entries(bidderPages))
       await expectNothingHidden(bidder, name, address)
 

@@ -163,7 +163,8 @@ export async function furnish(house: House): Promise<Views> {
   await operator.runMarket('/markets', { id: 'nyx', feesTo: 'house' })
   await operator.runMarket('/books', { id: 'nyx:gold', base: 'GOLD', quote: 'USD', tick: 5 })
   const ofBuyer: readonly View[] = [
-    ['list', '', '4 bids', '4 pujas'],
+    ['home', '', 'Order books', 'Libros de órdenes'],
+    ['list', 'lots', '4 bids', '4 pujas'],
     ['lot', `auction/${first}`, 'Copy link', 'Copiar enlace'],
     ['gallery', `auction/${second}`, 'Zoom', 'Ampliar', '.lot-images a'],
     ['watching', 'watching', '4 bids', '4 pujas'],

@@ -158,7 +158,7 @@ describe
     }
 
     async function openCatalogue(page: Page): Promise<void> {
-      await findLink(page, 'Sales').click()
+      await findLink(page, 'All sales and results').click()
       await findLink(page, new RegExp(saleTitle)).click()
     }
 

@@ -165,7 +165,7 @@ describe.runIf(canRun)('three members', () => {
   }
 
   async function openLot(page: Page, title: string): Promise<void> {
-    await findLink(page, 'Sales').click()
+    await findLink(page, 'All sales and results').click()
     await findLink(page, /Spring gala/).click()
     await findLink(page.getByRole('main'), new RegExp(title)).click()
     await page.getByRole('heading', { name: title }).waitFor()

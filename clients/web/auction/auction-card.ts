@@ -42,9 +42,13 @@ function chooseHeadline(auction: AuctionView, isStale: boolean): Headline {
   return { label: t`Opening bid`, amount: auction.openingBid }
 }
 
-/** Sorts running auctions by their closing time, then upcoming ones by their opening time, then the latest results. */
+const runningOrder: readonly string[] = ['open', 'paused', 'scheduled']
+
+/** Sorts open and then paused auctions by their closing time, then upcoming ones by their opening time, then the latest results. */
 export function byRelevance(a: AuctionView, b: AuctionView): number {
-  const rank = (one: AuctionView): number => (isEnded(one) ? 2 : Number(one.status === 'scheduled'))
-  const time = (one: AuctionView): number => [one.closesAt, one.opensAt, -one.closesAt][rank(one)] as number
+  const rank = (one: AuctionView): number =>
+    isEnded(one) ? runningOrder.length : runningOrder.indexOf(one.status)
+  const time = (one: AuctionView): number =>
+    isEnded(one) ? -one.closesAt : one.status === 'scheduled' ? one.opensAt : one.closesAt
   return rank(a) - rank(b) || time(a) - time(b)
 }

@@ -34,6 +34,8 @@ interface LotCardProps {
   readonly mark?: OwnMark | undefined
   /** The lot is a draft, which has no clock yet. */
   readonly isDraft?: boolean | undefined
+  /** Names the lot's sale, in a list that mixes sales. */
+  readonly saleTitle?: string | undefined
 }
 
 /** The time left, or the status when no clock is running. */
@@ -53,7 +55,7 @@ function describeInterest(lot: AuctionView): string {
   return t`Est. ${shortMoney(estimate.low, lot.currency)}–${shortMoney(estimate.high, lot.currency)}`
 }
 
-export function LotCard({ lot, isStale = false, mark, isDraft }: LotCardProps): JSX.Element {
+export function LotCard({ lot, isStale = false, mark, isDraft, saleTitle }: LotCardProps): JSX.Element {
   const number = lotOfId(lot.id)?.number
   const isOutdated = isStale && !isEnded(lot)
   const { amount, label } = headline(lot, isOutdated)
@@ -67,7 +69,12 @@ export function LotCard({ lot, isStale = false, mark, isDraft }: LotCardProps): 
       data-stale={isOutdated || undefined}
     >
       <Picture item={lot.item} />
-      {number !== undefined && <span class="lot-card-number">{t`Lot ${number}`}</span>}
+      {number !== undefined && (
+        <span class="lot-card-number">
+          {t`Lot ${number}`}
+          {saleTitle && ` · ${saleTitle}`}
+        </span>
+      )}
       <span class="lot-card-body">
         <span class="lot-card-title" dir="auto">
           {lot.title}
@@ -91,12 +98,12 @@ export function LotCard({ lot, isStale = false, mark, isDraft }: LotCardProps): 
   )
 }
 
-interface WatchedCardProps extends Pick<LotCardProps, 'lot' | 'mark'> {
+interface WatchedCardProps extends Pick<LotCardProps, 'lot' | 'mark' | 'saleTitle'> {
   /** Called with each newer view of the lot. */
   readonly learned?: (lot: AuctionView) => void
 }
 
-export function WatchedCard({ lot, learned, mark }: WatchedCardProps): JSX.Element {
+export function WatchedCard({ lot, learned, mark, saleTitle }: WatchedCardProps): JSX.Element {
   const [hasStayed, setStayed] = useState(false)
   useLayoutEffect(() => {
     const timer = window.setTimeout(() => setStayed(true), stayMs)
@@ -109,14 +116,14 @@ export function WatchedCard({ lot, learned, mark }: WatchedCardProps): JSX.Eleme
   }, [auction])
   return (
     <>
-      <LotCard lot={hasStayed ? auction : lot} isStale={isStale} mark={mark} />
+      <LotCard lot={hasStayed ? auction : lot} isStale={isStale} mark={mark} saleTitle={saleTitle} />
       <Star lot={auction} />
     </>
   )
 }
 
 /** Lies over a card's corner, outside its link. A lot that has ended can only leave the watch list. */
-function Star({ lot }: { readonly lot: AuctionView }): JSX.Element | null {
+export function Star({ lot }: { readonly lot: AuctionView }): JSX.Element | null {
   const app = useApp()
   const list = useShared(() => shareWatchList(app))
   const isWatched = list.ids.value.includes(lot.id)
@@ -137,10 +144,12 @@ function Star({ lot }: { readonly lot: AuctionView }): JSX.Element | null {
 interface LotGridProps {
   readonly label: string
   readonly lots: readonly AuctionView[]
+  /** By the sale's id. */
+  readonly saleTitles?: ReadonlyMap<string, string | undefined> | undefined
 }
 
 /** Sorts only when lots come, go or change their status, so that a bid does not move a card under the reader's finger. */
-export function LotGrid({ label, lots }: LotGridProps): JSX.Element {
+export function LotGrid({ label, lots, saleTitles }: LotGridProps): JSX.Element {
   const members = lots
     .map(({ id, status }) => `${id} ${status}`)
     .sort()
@@ -153,7 +162,7 @@ export function LotGrid({ label, lots }: LotGridProps): JSX.Element {
   return (
     <div class="lot-grid-frame">
       <VirtualList class="lot-cards" label={label} items={sorted} keyOf={({ id }) => id}>
-        {(lot) => <WatchedCard lot={lot} />}
+        {(lot) => <WatchedCard lot={lot} saleTitle={saleTitles?.get(lotOfId(lot.id)?.saleId ?? '')} />}
       </VirtualList>
     </div>
   )

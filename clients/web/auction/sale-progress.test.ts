@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest'
-import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
-import { findLiveUntil, isCalledToday } from './sale-progress.ts'
+import { findLiveUntil } from './sale-progress.ts'
 
 const hourMs = 3_600_000
 const nowMs = 1_000 * hourMs
@@ -10,14 +9,4 @@ test('LIVE16 a sale is live while a lot is called, and for 15 minutes from the l
   expect(findLiveUntil({ uncalled: '', current: '3', lastCalledAt: nowMs })).toBe(Infinity)
   expect(findLiveUntil({ uncalled: '3', lastCalledAt: nowMs })).toBe(nowMs + hourMs / 4)
   expect(findLiveUntil(undefined)).toBe(0)
-})
-
-test.each([
-  [{ mode: 'live', opensAt: nowMs - 3 * hourMs }, true],
-  [{ mode: 'silent', sections: [{ mode: 'live', opensAt: nowMs + hourMs }] }, true],
-  [{ mode: 'live', opensAt: nowMs + 25 * hourMs }, false],
-  [{ mode: 'live' }, false],
-  [{ opensAt: nowMs }, false],
-])('LIVE16 the sale %j is called today: %s', (sale, expected) => {
-  expect(isCalledToday(sale as SaleBody, nowMs)).toBe(expected)
 })

@@ -11,6 +11,7 @@ import type { OfficeSection, Route } from './route.ts'
 export type Audience = 'anyone' | 'bidder' | 'owner' | 'staff' | 'seller' | 'auditor' | 'operator'
 
 const audiences: Readonly<Record<Route['page'], Audience>> = {
+  home: 'anyone',
   list: 'anyone',
   auction: 'anyone',
   sales: 'anyone',

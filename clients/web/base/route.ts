@@ -1,8 +1,9 @@
 /**
  * Addresses inside the page, kept in the hash so that the server serves one file.
- * Invariant: `hashOf(routeOf(hash))` is the canonical form of every hash; an unknown one is the list.
+ * Invariant: `hashOf(routeOf(hash))` is the canonical form of every hash; an unknown one is the home page.
  *
- *   #/?status=open&tag=clocks   the list       #/auction/ID   one auction
+ *   #/                          the home page
+ *   #/lots?status=sold&tag=old  the list       #/auction/ID   one auction
  *   #/sales                     all sales      #/sale/ID      one sale with its lots
  *   #/sell                      a new auction  #/account      who you are
  *   #/markets                   all books      #/book/ID      one book
@@ -23,7 +24,7 @@ import { isId } from '../../../protocol/ids.ts'
 import { searchLengthMax } from '../../../protocol/limits.ts'
 
 export interface ListFilter {
-  /** Absent: auctions of every status. */
+  /** `open` stands for every lot that has not ended. Absent: auctions of every status. */
   readonly status?: AuctionStatus
   readonly tag?: string
   /** Words to search for. */
@@ -79,6 +80,7 @@ const movedSections = new Map<string | undefined, SaleSection | undefined>([
 ])
 
 export type Route =
+  | { readonly page: 'home' }
   | { readonly page: 'list'; readonly filter: ListFilter }
   | { readonly page: 'auction'; readonly id: string }
   | { readonly page: 'sales' }
@@ -135,7 +137,7 @@ export function houseUrlOf(pageUrl: string): string {
   return `${origin}${pathname}`.replace(/\/+$/, '')
 }
 
-/** Reads a location's hash, with or without its `#`. Without a status the open auctions are meant. */
+/** Reads a location's hash, with or without its `#`. A list without a status has the current lots. */
 export function routeOf(hash: string): Route {
   const [path = '', query = ''] = hash.replace(/^#/, '').split('?', 2)
   const parts = path.split('/').filter((part) => part !== '')
@@ -152,7 +154,9 @@ export function routeOf(hash: string): Route {
   const plain = withoutId.find((one) => one === page)
   if (plain !== undefined) return { page: plain }
   if (page === 'audit') return { page, id: '' }
-  return { page: 'list', filter: filterOf(new URLSearchParams(query)) }
+  // Saved links have a list's filters on the home page's address.
+  const isList = page === 'lots' || /(^|&)(status|tag|q|currency)=/.test(query)
+  return isList ? { page: 'list', filter: filterOf(new URLSearchParams(query)) } : { page: 'home' }
 }
 
 function readSaleRoute(id: string, section: SaleSection, personId: string, query: string): Route {
@@ -173,6 +177,7 @@ function readOfficeRoute(name: string | undefined, id: string): Route {
 }
 
 export function hashOf(route: Route): string {
+  if (route.page === 'home') return '#/'
   if (route.page !== 'list') {
     const { id, personId, section, show } = route as Partial<Extract<Route, { page: 'manage' }>>
     const parts = [route.page, id, section, personId].filter((part) => part !== undefined)
@@ -182,7 +187,7 @@ export function hashOf(route: Route): string {
   if (route.filter.status !== 'open') query.set('status', route.filter.status ?? 'all')
   for (const name of ['tag', 'q', 'currency'] as const)
     if (route.filter[name]) query.set(name, route.filter[name])
-  return String(query) === '' ? '#/' : `#/?${query}`
+  return String(query) === '' ? '#/lots' : `#/lots?${query}`
 }
 
 function filterOf(query: URLSearchParams): ListFilter {

@@ -1,30 +1,22 @@
-/** The filters of the auction list: status, search words, tag and currency. Choosing a filter navigates to its URL. */
+/** The search and the filters of the list of lots. Choosing one navigates to its address. */
 import type { JSX } from 'preact'
-import type { AuctionStatus } from '../../../protocol/auctions/auction-statuses.ts'
 import { statusInWords } from '../auction/auction-card.ts'
 import { hashOf, type ListFilter } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Icon } from '../base/ui/icon.tsx'
+import './list.css'
 
-const usualStatuses: readonly (AuctionStatus | undefined)[] = [
-  'open',
-  'scheduled',
-  'sold',
-  'passed',
-  undefined,
-]
+export const currentLots: ListFilter = { status: 'open' }
 
-const listWords = (status: AuctionStatus): string => statusInWords(status, false)
+const tagsShown = 12
 
-export function headingOf({ status, tag }: ListFilter): string {
-  const words =
-    status === undefined
-      ? t`All auctions`
-      : status === 'open'
-        ? t`Open for bidding`
-        : t`${listWords(status)} auctions`
-  return tag === undefined ? words : `${words}: ${tag}`
+const addressOf = (filter: ListFilter): string => hashOf({ page: 'list', filter })
+
+export function headingOf({ currency, q, status }: ListFilter): string {
+  const kind = status === undefined ? t`All auctions` : t`${statusInWords(status, false)} auctions`
+  const words = q === undefined ? (status === 'open' ? t`Ending soon` : kind) : t`Results for “${q}”`
+  return currency === undefined ? words : `${words} · ${currency}`
 }
 
 /** Explains why a list is empty. */
@@ -34,66 +26,84 @@ export function emptyWords(filter: ListFilter): string {
   return filter.status === 'open' ? t`Nothing is open for bidding right now.` : t`Nothing here yet.`
 }
 
-export function ListFilters({ filter }: { readonly filter: ListFilter }): JSX.Element {
+interface FilterProps {
+  readonly filter: ListFilter
+}
+
+export function SearchBar({ filter }: FilterProps): JSX.Element {
   const { go } = useApp()
-  const { status: current, ...others } = filter
-  const statuses = usualStatuses.includes(current) ? usualStatuses : [current, ...usualStatuses]
-  function search(form: HTMLFormElement): void {
-    const typed = Object.fromEntries(new FormData(form)) as Record<'q' | 'tag' | 'currency', string>
-    go(hashOf({ page: 'list', filter: { ...filter, ...typed } }))
-  }
   return (
-    <search>
+    <search class="search-bar">
       <form
-        class="lot-tools"
+        class="lot-search"
         onSubmit={(event) => {
           event.preventDefault()
-          search(event.currentTarget)
+          go(addressOf({ ...filter, q: String(new FormData(event.currentTarget).get('q')) }))
         }}
       >
-        <nav class="segments" aria-label={t`Status`}>
-          {statuses.map((status) => (
-            <a
-              key={status ?? 'all'}
-              class="segment"
-              href={hashOf({ page: 'list', filter: status === undefined ? others : { status, ...others } })}
-              aria-current={status === current ? 'true' : undefined}
-            >
-              {status === undefined ? t`All` : listWords(status)}
-            </a>
-          ))}
-        </nav>
-        <label class="lot-search">
-          <Icon name="search" />
-          <input
-            type="search"
-            name="q"
-            aria-label={t`Search the lots`}
-            placeholder={t`Search the lots`}
-            defaultValue={filter.q ?? ''}
-            autocomplete="off"
-          />
-        </label>
-        <details class="lot-filters" open={(filter.tag ?? filter.currency) !== undefined}>
-          <summary class="button">{t`Filters`}</summary>
-          <div class="lot-filter-fields">
-            <label class="field">
-              <span class="field-label">{t`Tag`}</span>
-              <input name="tag" defaultValue={filter.tag ?? ''} autocomplete="off" />
-            </label>
-            <label class="field">
-              <span class="field-label">{t`Currency`}</span>
-              <input
-                name="currency"
-                defaultValue={filter.currency ?? ''}
-                pattern="[A-Za-z]{3}"
-                title="USD, EUR, …"
-              />
-            </label>
-            <button type="submit" class="button">{t`Search`}</button>
-          </div>
-        </details>
+        <Icon name="search" />
+        <input
+          type="search"
+          name="q"
+          aria-label={t`Search all lots`}
+          placeholder={t`Search all lots`}
+          defaultValue={filter.q ?? ''}
+          autocomplete="off"
+        />
       </form>
+      <a class="button button-quiet" href={hashOf({ page: 'watching' })}>
+        <Icon name="star" />
+        <span>{t`Watch list`}</span>
+      </a>
     </search>
+  )
+}
+
+/** Takes the tags in use, the most used first. "All" also drops the currency of an address. */
+export function TagFilter({
+  filter,
+  tags,
+}: FilterProps & { readonly tags: readonly string[] }): JSX.Element | null {
+  const { currency, tag: chosen, ...others } = filter
+  const usual = tags.slice(0, tagsShown)
+  const offered = chosen === undefined || usual.includes(chosen) ? usual : [chosen, ...usual]
+  if (offered.length === 0 && currency === undefined) return null
+  return (
+    <nav class="tag-filter" aria-label={t`Tags`}>
+      <a href={addressOf(others)} aria-current={(chosen ?? currency) === undefined ? 'true' : undefined}>
+        {t`All`}
+      </a>
+      {offered.map((tag) => (
+        <a
+          key={tag}
+          href={addressOf({ ...filter, tag })}
+          aria-current={tag === chosen ? 'true' : undefined}
+          dir="auto"
+        >
+          {tag}
+        </a>
+      ))}
+    </nav>
+  )
+}
+
+export function StatusFilter({ filter }: FilterProps): JSX.Element {
+  const statuses = [
+    ['open', t`Current`],
+    ['sold', t`Sold`],
+  ] as const
+  return (
+    <nav class="segments" aria-label={t`Status`}>
+      {statuses.map(([status, label]) => (
+        <a
+          key={status}
+          class="segment"
+          href={addressOf({ ...filter, status })}
+          aria-current={status === filter.status ? 'true' : undefined}
+        >
+          {label}
+        </a>
+      ))}
+    </nav>
   )
 }

@@ -10,7 +10,9 @@ export const spanish: Readonly<Record<string, string>> = {
   'New sales will appear here automatically.': 'Los nuevos remates aparecerán aquí automáticamente.',
   'No match among the latest lots.': 'No hay coincidencias entre los lotes más recientes.',
   'Nothing is open for bidding right now.': 'Ahora mismo no hay nada abierto a pujas.',
-  'Open for bidding': 'Pujas abiertas',
+  Current: 'En curso',
+  'Results for “{0}”': 'Resultados de «{0}»',
+  'Search all lots': 'Buscar en todos los lotes',
   'Search earlier lots': 'Buscar en lotes anteriores',
   'Watch {0}': 'Seguir {0}',
 }

@@ -41,7 +41,7 @@ export function LotLinks({
         )}
       >
         <Icon name={sale === undefined ? 'back' : 'grid'} />
-        <span>{sale?.title ?? t`Auctions`}</span>
+        <span>{sale?.title ?? t`All lots`}</span>
       </a>
       {sale !== undefined && step(data?.previous, t`Previous lot`, 'back')}
       {sale !== undefined && step(data?.next, t`Next lot`, 'next')}

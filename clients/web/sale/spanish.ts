@@ -30,7 +30,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'All lots have been withdrawn.': 'Se han retirado todos los lotes.',
   Room: 'Sala',
   Telephone: 'Teléfono',
-  'Coming up': 'Próximos lotes',
+  'Coming up': 'Próximamente',
   'This is the last lot.': 'Este es el último lote.',
   '1 lot to go': 'Queda 1 lote',
   '{0} lots to go': 'Quedan {0} lotes',

@@ -1,4 +1,4 @@
-/** The footer, with the organisation's contact details and the choice of language and colour theme. */
+/** The footer, with the organisation's contact details, the ways to all lots and sales, and the choice of language and colour theme. */
 
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
@@ -29,7 +29,8 @@ function applyTheme(): Theme {
   return theme
 }
 
-export function Footer(): JSX.Element {
+/** `hasLinks` is false in the office, which has its own ways. */
+export function Footer({ hasLinks }: { readonly hasLinks?: boolean }): JSX.Element {
   const [theme, setTheme] = useState(applyTheme)
   function nextTheme(): void {
     localStore.setItem(themeKey, themes[(themes.indexOf(theme) + 1) % themes.length] as Theme)
@@ -44,6 +45,15 @@ export function Footer(): JSX.Element {
         <bdi class="footer-contact">{organisation.value?.contact}</bdi>
       </p>
       <div>
+        {hasLinks && (
+          <>
+            <a class="button button-quiet theme-toggle footer-link" href="#/lots">{t`All lots`}</a>
+            <a
+              class="button button-quiet theme-toggle footer-link"
+              href="#/sales"
+            >{t`All sales and results`}</a>
+          </>
+        )}
         <button
           type="button"
           class="button button-quiet theme-toggle"

@@ -41,6 +41,7 @@ export function showPage(app: App, route: Route): void {
   pageTitle.value = ''
   const isPractice = followRehearsal(route)
   fill('masthead', <Masthead app={app} route={route} />)
+  fill('footer', <Footer hasLinks={!['office', 'manage', 'edit', 'desk'].includes(route.page)} />)
   fill('main', <Waiting />)
   loadPage(app, route).then(
     async (page) => {

@@ -3,12 +3,11 @@
 import type { JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
-import type { LiveLoad } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
 import { followLive } from '../base/follow-live.ts'
 import type { IconName } from '../base/icons.ts'
 import { nameOf, usesOffice } from '../base/identity.ts'
-import { organisation } from '../base/organisation.ts'
+import { isDemo, organisation } from '../base/organisation.ts'
 import { pictureAddress } from '../base/picture-address.ts'
 import type { Route } from '../base/route.ts'
 import { t } from '../base/text.ts'
@@ -18,21 +17,24 @@ import { ConnectionSign } from './connection-sign.tsx'
 
 /** The pages that belong to each link. */
 const sections = {
-  '': ['list', 'watching'],
-  sales: ['sales', 'sale'],
+  '': [],
   markets: ['markets', 'book'],
   bids: ['bids'],
   office: ['sell', 'office', 'house', 'manage', 'edit', 'desk'],
   account: ['account', 'order', 'invoice'],
 } satisfies Record<string, readonly Route['page'][]>
 
-/** Whether the site has something for a link. The read ends once it has. */
-function useHas(app: App, list: LiveLoad<readonly unknown[]>, isInSale: boolean): boolean {
+/** Whether the site has order books. The read ends once it has. */
+function useHasMarkets(app: App, isSkipped: boolean): boolean {
   const [has, setHas] = useState(false)
-  useEffect(
-    () => (has ? undefined : followLive(app, list, (found) => setHas(found.length > 0))),
-    [app.live, has, isInSale],
-  )
+  useEffect(() => {
+    if (has || isSkipped) return
+    return followLive(
+      app,
+      (http) => http.markets(),
+      ({ markets }) => setHas(markets.length > 0),
+    )
+  }, [app.live, has, isSkipped])
   return has
 }
 
@@ -53,14 +55,10 @@ export function Masthead({ app, route }: { readonly app: App; readonly route: Ro
   const isStaff = usesOffice(identity)
   // The office has menus of its own.
   const isInOffice = isStaff && ['office', 'house', 'manage', 'edit'].includes(route.page)
-  // A sale's pages skip both requests, because thousands of guests open them at the same time.
+  // A sale's pages skip the request, because thousands of guests open them at the same time.
   const isInSale = route.page === 'sale' || (route.page === 'auction' && lotOfId(route.id) !== undefined)
-  const hasSales = useHas(
-    app,
-    async (http) => (isInSale ? [route] : (await http.sales({ limit: 1 })).sales),
-    isInSale,
-  )
-  const hasMarkets = useHas(app, async (http) => (isInSale ? [] : (await http.markets()).markets), isInSale)
+  // The demo's exchange is a side show, which has its row on the home page.
+  const hasMarkets = useHasMarkets(app, isInSale) && !isDemo.value
   const link = (to: keyof typeof sections, icon: IconName, label: string, more = ''): JSX.Element => (
     <a
       class={`nav-link ${more}`}
@@ -84,8 +82,6 @@ export function Masthead({ app, route }: { readonly app: App; readonly route: Ro
           route.page !== 'manage' && link('', 'grid', t`Public site`)
         ) : (
           <>
-            {link('', 'grid', t`Auctions`, 'nav-home')}
-            {(hasSales || isStaff) && link('sales', 'gavel', t`Sales`)}
             {hasMarkets && link('markets', 'chart', t`Markets`)}
             {identity?.roles.includes('bidder') &&
               !identity.roles.includes('operator') &&

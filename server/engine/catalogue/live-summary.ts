@@ -21,10 +21,11 @@ export function summariseLiveLots(lots: readonly NumberedLot[]): LiveSummary | u
   }
 
   if (current === undefined && uncalled.length === 0) return undefined
-  const lastCalledAt = findLastCalled(lots.map(({ prices }) => prices))?.opensAt
+  const last = findLastCalled(lots.map(({ prices }) => prices))
+  const called = lots.find(({ prices }) => prices === last)
   return {
     uncalled: writeLotRanges(uncalled),
     ...(current !== undefined && { current }),
-    ...(lastCalledAt !== undefined && { lastCalledAt }),
+    ...(called && { lastCalled: called.number, lastCalledAt: called.prices.opensAt }),
   }
 }

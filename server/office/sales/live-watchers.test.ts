@@ -126,9 +126,9 @@ test('LIVE16 the summary follows the auctioneer, and leaves out withdrawn lots a
   expect(await readLive(id)).toEqual({ uncalled: '1..3,5' })
 
   const { opensAt: lastCalledAt } = await post(`/auctions/${id}:2/open`)
-  expect(await readLive(id)).toEqual({ uncalled: '1,3,5', current: '2', lastCalledAt })
+  expect(await readLive(id)).toEqual({ uncalled: '1,3,5', current: '2', lastCalled: '2', lastCalledAt })
   await post(`/auctions/${id}:2/pass`)
-  expect(await readLive(id)).toEqual({ uncalled: '1,3,5', lastCalledAt })
+  expect(await readLive(id)).toEqual({ uncalled: '1,3,5', lastCalled: '2', lastCalledAt })
 
   for (const lot of [1, 3, 5]) await post(`/auctions/${id}:${lot}/cancel`)
   expect(await readLive(id)).toBeUndefined()

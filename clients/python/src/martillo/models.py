@@ -3452,6 +3452,7 @@ _SearchLotsResponse_summary_sections = TypedDict("_SearchLotsResponse_summary_se
 _SearchLotsResponse_summary_live = TypedDict("_SearchLotsResponse_summary_live", {
     "uncalled": "str",
     "current": "NotRequired[str]",
+    "lastCalled": "NotRequired[str]",
     "lastCalledAt": "NotRequired[int]",
 })
 

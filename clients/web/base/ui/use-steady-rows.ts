@@ -7,9 +7,7 @@
  */
 import type { RefObject } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
-
-const restMs = 2_000
-const handEvents = ['pointerdown', 'pointermove', 'keydown', 'scroll']
+import { waitForRest } from './hand-rest.ts'
 
 interface Place {
   readonly order: number
@@ -52,30 +50,22 @@ export function useSteadyRows<List extends HTMLElement>(isInUse: boolean): RefOb
       arrange(list, places)
     }
 
-    let timer: number | undefined
-    const sortAfterRest = (): void => {
-      window.clearTimeout(timer)
-      timer = window.setTimeout(() => {
-        timer = undefined
-        if (!isSorted(list)) restart()
-      }, restMs)
+    let cancelWait: (() => void) | undefined
+    const sortAgain = (): void => {
+      cancelWait = undefined
+      if (!isSorted(list)) restart()
     }
 
     restart()
     const changes = new MutationObserver(() => {
       arrange(list, places)
-      if (timer === undefined && !isSorted(list)) sortAfterRest()
+      if (!isSorted(list)) cancelWait ??= waitForRest(sortAgain)
     })
-    const postpone = (): void => {
-      if (timer !== undefined) sortAfterRest()
-    }
-    for (const type of handEvents) document.addEventListener(type, postpone)
     changes.observe(list, { childList: true, subtree: true })
     document.addEventListener('visibilitychange', restart)
     return () => {
       changes.disconnect()
-      window.clearTimeout(timer)
-      for (const type of handEvents) document.removeEventListener(type, postpone)
+      cancelWait?.()
       document.removeEventListener('visibilitychange', restart)
       release()
     }

@@ -17,7 +17,7 @@ import { type Tab, TabLinks } from './tabs.tsx'
 /** A group without a label has no heading. */
 export type TabGroup = readonly [label: string, tabs: readonly Tab[]]
 
-export const publicSite: Route = { page: 'list', filter: { status: 'open' } }
+export const publicSite: Route = { page: 'home' }
 
 interface OfficeBarProps {
   /** Says where the reader is. */
@@ -30,7 +30,7 @@ interface OfficeBarProps {
 }
 
 function nameWayBack(route: Route): string {
-  if (route.page === 'list') return t`Public site`
+  if (route.page === 'home') return t`Public site`
   return hashOf(route) === hashOf({ page: 'office' }) ? t`Office` : t`Back`
 }
 
@@ -42,7 +42,7 @@ export function OfficeBar({ name, back, groups, children }: OfficeBarProps): JSX
   return (
     <div class="office-bar">
       <a class="office-back" href={hashOf(back)} aria-label={nameWayBack(back)}>
-        <Icon name={back.page === 'list' ? 'grid' : 'back'} />
+        <Icon name={back.page === 'home' ? 'grid' : 'back'} />
       </a>
       <button
         type="button"

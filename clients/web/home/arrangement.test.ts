@@ -1,0 +1,58 @@
+import { expect, test } from 'vitest'
+import type { CatalogueSummary } from '../../../protocol/sales/browsing.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
+import { arrangeSales, type CurrentSale } from './arrangement.ts'
+
+const nowMs = 1_800_000_000_000
+const hourMs = 3_600_000
+
+/** A sale of ten lots, which are all scheduled unless `counts` says otherwise. */
+function buildSale(title: string, terms: object, counts: Partial<CatalogueSummary> = {}): CurrentSale {
+  const summary = { version: '', count: 10, scheduled: 10, open: 0, over: 0, sold: 0, hammer: 0, ...counts }
+  return { sale: { title, ...terms } as SaleBody, summary, lotIds: [] }
+}
+
+function arrange(...oldestFirst: CurrentSale[]) {
+  const { called, coming, rows } = arrangeSales(oldestFirst.reverse(), nowMs)
+  const name = ({ sale }: CurrentSale): string => sale.title
+  return { called: called && name(called), rows: rows.map(name), coming: coming.map(name) }
+}
+
+const running = { scheduled: 0, open: 10 }
+const calling = { scheduled: 9, open: 1, live: { uncalled: '2..10', current: '1', lastCalledAt: nowMs } }
+
+test('HOME1 open sales get four rows, ending soonest first, and a second auctioneer the first of them', () => {
+  const timed = [4, 2, 1, 3].map((hours) =>
+    buildSale(`${hours} h`, { closesAt: nowMs + hours * hourMs }, running),
+  )
+  expect(arrange(buildSale('Clocks', {}, calling), ...timed, buildSale('Maps', {}, calling))).toEqual({
+    called: 'Clocks',
+    rows: ['Maps', '1 h', '2 h', '3 h'],
+    coming: [],
+  })
+})
+
+test('HOME1 a sale is coming until a lot opens, also after a withdrawal, and one without a date comes last', () => {
+  const withdrawn = { scheduled: 9, over: 1, withdrawn: 1, live: { uncalled: '2..10' } }
+  const sales = [
+    buildSale('Undated', {}),
+    buildSale('Later', { opensAt: nowMs + 500 * hourMs }, withdrawn),
+    buildSale('Today', { opensAt: nowMs + hourMs }),
+  ]
+  expect(arrange(...sales)).toEqual({ rows: [], coming: ['Today', 'Later', 'Undated'] })
+})
+
+test('HOME1 a live sale has a row during a pause or a break, and a gala has one beside its called lot', () => {
+  const overnight = { scheduled: 5, over: 5, live: { uncalled: '6..10', lastCalledAt: nowMs - 9 * hourMs } }
+  expect(
+    arrange(buildSale('Paused', { pausedAt: nowMs }, calling), buildSale('Break', {}, overnight)),
+  ).toEqual({
+    rows: ['Paused', 'Break'],
+    coming: [],
+  })
+  expect(arrange(buildSale('Gala', {}, { ...calling, scheduled: 4, open: 6 }))).toEqual({
+    called: 'Gala',
+    rows: ['Gala'],
+    coming: [],
+  })
+})
