@@ -86,8 +86,8 @@ export function registerHouseVerbs(program: Command, io: Io): void {
       [
         '',
         'A shift of ten minutes or more ahead counts as an interruption: closes that have passed move by',
-        'whole days, and later sales keep their times. That needs the feature unseen_closes and a recovery',
-        'time above 0; otherwise pause such sales first.',
+        'whole days, and later sales keep their times. That needs a recovery time above 0;',
+        'otherwise pause such sales first.',
         'Other open auctions keep their announced close or their remaining time, whichever ends later.',
         'Scheduled auctions keep their opening time. Correct the system clock of',
         'every node first. A cluster of several nodes corrects itself unless its clock is off by minutes or more.',

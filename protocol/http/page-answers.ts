@@ -17,30 +17,8 @@ export const pictureStored = z.strictObject({
 })
 export type PictureStoredBody = z.infer<typeof pictureStored>
 
-/** The features that the pages must be able to do without. */
-export const pageFeatures = [
-  'people',
-  'catalogue',
-  'invoices',
-  'sale_day',
-  'corrections',
-  'one_account',
-  'whole_gala',
-  'customer_accounts',
-  'moved_dates',
-  'one_position',
-  'right_phone',
-  'timed_sales',
-  'lot_handovers',
-  'public_pickup',
-  'interest_notices',
-  'unseen_closes',
-  'held_lots',
-  'lasting_holds',
-  'advance_bids',
-  'delivered_notices',
-] as const
-export type PageFeature = (typeof pageFeatures)[number]
+/** The names of the features that the pages must be able to do without. Only those that the last release lacks belong here. */
+export type PageFeature = never
 
 export const signInMethods = z.strictObject({
   registration: z.boolean().describe('Whether anyone may register as a buyer'),
@@ -72,12 +50,7 @@ export const signInMethods = z.strictObject({
     .exactOptional()
     .describe('A restored copy has taken the place of this deployment'),
   upgradeWaits: z.literal(true).exactOptional().describe('Some features of this version are still off'),
-  featuresOn: list(z.string())
-    .exactOptional()
-    .describe('The features that are on, among those that pages ask about. Absent up to release 0.8.0'),
-  featuresOff: list(z.enum(pageFeatures))
-    .exactOptional()
-    .describe('Present after an upgrade, until an operator switches these features on'),
+  featuresOn: list(z.string()).exactOptional().describe('The features that are on'),
 })
 export type SignInMethodsBody = z.infer<typeof signInMethods>
 

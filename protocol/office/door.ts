@@ -72,7 +72,7 @@ const billBody = z.strictObject({
     .describe('The donation that would cover the card fee. Absent if it is not offered'),
   unpaidCover: amount.describe('Such a donation from a payment that was not finished. It is among the lines'),
   card: z.enum(['offered', 'pending', 'off']).describe('`pending`: a card payment waits for the bank'),
-  next: nextStepBody.exactOptional().describe('What the guest does next'),
+  next: nextStepBody.describe('What the guest does next'),
   hasUninvoiced: flag,
   isShared: z
     .literal(true)

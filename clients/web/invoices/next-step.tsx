@@ -22,13 +22,6 @@ import { findCode } from './giving-words.ts'
 import './invoices.css'
 import { PayPart } from './pay-part.tsx'
 
-/** A server of an earlier release sends no `next`. */
-function findStep({ balance, card, next, paymentInstructions: instructions }: BillBody): NextStep {
-  if (next !== undefined) return next
-  if (card !== 'off') return { type: card === 'offered' ? 'pay_by_card' : 'await_bank' }
-  return { type: balance > 0 ? 'pay_directly' : 'nothing_due', ...(instructions && { instructions }) }
-}
-
 function describeStep({
   hasDesk,
   hasFailedCharge,
@@ -98,7 +91,7 @@ interface PaymentProps {
 export function Payment({ bill, isSingleItem, offersInvoice }: PaymentProps): JSX.Element {
   const app = useApp()
   const { balance, currency, feeCover = 0, hasUninvoiced, id, unpaidCover } = bill
-  const step = findStep(bill)
+  const step = bill.next
   const advice = describeStep(step)
   const takesCard = step.type === 'pay_by_card'
   const coversFee = useSignal(unpaidCover > 0)
@@ -171,7 +164,7 @@ export function NextStepPanel({
 /** For the notice of a win. It is a link, because a notice can appear under a finger. */
 export function NextStepLink({ auctionId }: { readonly auctionId: string }): JSX.Element | null {
   const bill = useOpenBill(auctionId)
-  const type = bill && findStep(bill).type
+  const type = bill?.next.type
   if (type === undefined || type === 'await_bank') return null
 
   const href = hashOf(lotOfId(auctionId) ? { page: 'bids' } : { page: 'auction', id: auctionId })

@@ -80,7 +80,7 @@ export async function readBill({
       ? computeFeeCover(balance, findCardFee(sale.terms))
       : 0
 
-  const bill: BillBody = {
+  const bill: Omit<BillBody, 'next'> = {
     id,
     title,
     currency,
@@ -144,7 +144,7 @@ function findBilling(sale: SaleView | undefined, kind: IssuerBody['kind']): Bill
   return isCharity ? 'at_desk' : 'by_later_invoice'
 }
 
-function decideNextStep(bill: BillBody, billing: Billing, savedCard: SavedCard): NextStep {
+function decideNextStep(bill: Omit<BillBody, 'next'>, billing: Billing, savedCard: SavedCard): NextStep {
   const { balance, card, hasUninvoiced, paymentInstructions: instructions, position } = bill
   if (card === 'pending') return { type: 'await_bank' }
   if (card === 'offered') return { type: 'pay_by_card', ...savedCard }
@@ -172,7 +172,7 @@ export async function readNextStep(
   const book = about === undefined ? undefined : await findBilledBook(cluster, about)
   const found =
     book && (await readBill({ cluster, book, guestId: recipient, takesCards: payUrl !== undefined }))
-  if (found?.bill.next === undefined) return undefined
+  if (found === undefined) return undefined
 
   const { collection: place, lines, next } = found.bill
   return lines.some(awaitsCollection) ? { ...next, toCollect: { place } } : next

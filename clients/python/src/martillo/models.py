@@ -3313,7 +3313,7 @@ _ListBillsResponse_bills = TypedDict("_ListBillsResponse_bills", {
     "feeCover": "NotRequired[int]",
     "unpaidCover": "int",
     "card": "Literal['offered', 'pending', 'off']",
-    "next": "NotRequired[_ListBillsResponse_bills_next]",
+    "next": "_ListBillsResponse_bills_next",
     "hasUninvoiced": "bool",
     "isShared": "NotRequired[Literal[True]]",
     "mayWinMore": "bool",
@@ -3350,7 +3350,7 @@ CheckOutResponse = TypedDict("CheckOutResponse", {
     "feeCover": "NotRequired[int]",
     "unpaidCover": "int",
     "card": "Literal['offered', 'pending', 'off']",
-    "next": "NotRequired[_ListBillsResponse_bills_next]",
+    "next": "_ListBillsResponse_bills_next",
     "hasUninvoiced": "bool",
     "isShared": "NotRequired[Literal[True]]",
     "mayWinMore": "bool",
@@ -3438,7 +3438,6 @@ SignInMethods = TypedDict("SignInMethods", {
     "replaced": "NotRequired[Literal[True]]",
     "upgradeWaits": "NotRequired[Literal[True]]",
     "featuresOn": "NotRequired[list[str]]",
-    "featuresOff": "NotRequired[list[Literal['people', 'catalogue', 'invoices', 'sale_day', 'corrections', 'one_account', 'whole_gala', 'customer_accounts', 'moved_dates', 'one_position', 'right_phone', 'timed_sales', 'lot_handovers', 'public_pickup', 'interest_notices', 'unseen_closes', 'held_lots', 'lasting_holds', 'advance_bids', 'delivered_notices']]]",
 })
 
 _SearchLotsResponse_summary_sections = TypedDict("_SearchLotsResponse_summary_sections", {

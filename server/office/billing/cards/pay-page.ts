@@ -128,15 +128,14 @@ export function showBillPage(
     return showPlainPage(language, title, lead, writeWarnings(notes) + html + link, { leavesSite: true })
   }
 
-  if (next?.type === 'await_review') return show(text.underReview)
-  if (next?.type === 'nothing_due') {
+  if (next.type === 'await_review') return show(text.underReview)
+  if (next.type === 'nothing_due') {
     const isPaid = !bill.hasUninvoiced && account.invoices.some(({ status }) => status === 'paid')
     return isPaid ? show(text.billPaid, paragraph(collection)) : show(text.nothingDue)
   }
-  if (next?.type === 'await_bank' || problem === 'pending')
-    return show(text.pending, writeCheckLink(language))
-  if (next?.type !== 'pay_by_card') {
-    const advice = next?.instructions ?? summariseNextStep(next, language)
+  if (next.type === 'await_bank' || problem === 'pending') return show(text.pending, writeCheckLink(language))
+  if (next.type !== 'pay_by_card') {
+    const advice = next.instructions ?? summariseNextStep(next, language)
     return show(`${text.total} ${money(balance)}`, paragraph(advice))
   }
 

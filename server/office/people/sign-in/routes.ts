@@ -12,7 +12,7 @@ import type { Clock } from '../../../../lib/runtime/clock.ts'
 import type { Drill } from '../../../../lib/runtime/drill.ts'
 import type { Logger } from '../../../../lib/runtime/logger.ts'
 import type { OutsideCalls } from '../../../../lib/runtime/outside-calls.ts'
-import { pageFeatures, type SignInMethodsBody } from '../../../../protocol/http/page-answers.ts'
+import type { SignInMethodsBody } from '../../../../protocol/http/page-answers.ts'
 import { nameLengthMax } from '../../../../protocol/limits.ts'
 import { type Cluster, featureNameOf, knownFeatures, reads } from '../../../../state-cluster/index.ts'
 import { awaitRevoked, firstGroup, isRevoked } from '../../../engine/access/revoked.ts'
@@ -58,7 +58,6 @@ export function signInHandlers(context: SignInContext) {
     showSignInMethods: async ({ cluster }) => {
       const { features, settings } = await cluster.read(reads.house, { groupId: firstGroup(cluster) })
       const { organisationName: name, timeZone = 'UTC', requiredContact: required = [] } = settings
-      const featuresOff = pageFeatures.filter((one) => !features.map(featureNameOf).includes(one))
       return jsonAnswer(200, {
         registration: context.config.registrationOpen,
         oidc: oidcClientId !== undefined,
@@ -82,8 +81,8 @@ export function signInHandlers(context: SignInContext) {
         ...(context.drill?.isOn === true && { drill: true }),
         ...(context.drill?.reason === 'replaced' && { replaced: true }),
         ...(knownFeatures.some((one) => !features.includes(one)) && { upgradeWaits: true }),
-        featuresOn: pageFeatures.filter((one) => !featuresOff.includes(one)),
-        ...(featuresOff.length > 0 && { featuresOff }),
+        // During an upgrade, a page of the previous release asks about that release's features too.
+        featuresOn: features.map(featureNameOf),
       } satisfies SignInMethodsBody)
     },
     startEmailSignIn: (call, body) => context.emailSignIn.start(call, body),
