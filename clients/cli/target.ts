@@ -8,6 +8,7 @@
 import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
 import type { Command } from 'commander'
+import { maskAddress } from '../../lib/runtime/address-logins.ts'
 import { sleep, systemClock } from '../../lib/runtime/clock.ts'
 import { toHttpBase } from '../core/connection/addresses.ts'
 import {
@@ -97,10 +98,10 @@ function readUrl(text: string): string {
   try {
     url = new URL(text)
   } catch {
-    throw usageFailure(`not an address: ${text} (write it as ${urlDefault})`)
+    throw usageFailure(`not an address: ${maskAddress(text)} (write it as ${urlDefault})`)
   }
   if (!/^(http|ws)s?:$/.test(url.protocol) || url.username !== '' || url.search !== '' || url.hash !== '')
-    throw usageFailure(`not a server URL: ${text} (write it as ${urlDefault})`)
+    throw usageFailure(`not a server URL: ${maskAddress(text)} (write it as ${urlDefault})`)
   return toHttpBase(`${url.protocol}//${url.host}${url.pathname}`)
 }
 

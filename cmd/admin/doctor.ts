@@ -17,6 +17,7 @@ import { dirname, join, resolve } from 'node:path'
 import { CliFailure, exitCodes } from '../../clients/cli/index.ts'
 import { afterSaleSection } from '../../deployment/process/after-sale-settings.ts'
 import { examineProviders } from '../../deployment/process/order-providers.ts'
+import { maskLogins } from '../../lib/runtime/address-logins.ts'
 import { ConfigError, loadConfig } from '../../lib/runtime/config.ts'
 import { connectionSeen } from '../../protocol/http/page-answers.ts'
 import { checkDiskSpace, chooseCarrier, EdgeUnavailableError, serverSection } from '../../server/index.ts'
@@ -248,7 +249,10 @@ export async function examine(options: DoctorOptions, shell: Shell): Promise<voi
     ...(await proxyFindings(house)),
     ...(await checkStripe(env)),
   ]
-  const findings = mergeFindings(local, await checkServer(house, folder, shell.io))
+  const findings = mergeFindings(local, await checkServer(house, folder, shell.io)).map((finding) => ({
+    ...finding,
+    text: maskLogins(finding.text),
+  }))
   for (const { name, state, text } of findings)
     print(shell, options, {
       text: `${marks[state]}  ${name.padEnd(12)}${text}`,

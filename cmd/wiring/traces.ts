@@ -7,6 +7,7 @@
 import { chooseOtlpProtocol, otlpProtocolSetting } from '../../deployment/process/otlp-protocol.ts'
 import type { RoleOptions } from '../../deployment/process/role.ts'
 import { deadlines } from '../../deployment/process/settings.ts'
+import { maskAddress } from '../../lib/runtime/address-logins.ts'
 import type { Clock } from '../../lib/runtime/clock.ts'
 import { type ConfigOf, configSection, integer, isHttpUrl, text } from '../../lib/runtime/config.ts'
 import { NoteLimit } from '../../lib/runtime/note-limit.ts'
@@ -19,6 +20,7 @@ export const tracesSection = configSection('traces', {
   otlpEndpoint: {
     is: text().refine(isHttpUrl, 'must be an http or https address').optional(),
     env: 'OTEL_EXPORTER_OTLP_ENDPOINT',
+    takesLogin: true,
     scope: 'machine',
     doc: 'URL of an OTLP/HTTP trace collector, such as http://collector:4318. Default: traces are not exported',
   },
@@ -70,7 +72,11 @@ export async function openTraces(
       lost.add(count)
       const omitted = notes.pass('lost')
       if (omitted !== undefined)
-        logger.warn('traces_not_taken', { endpoint, reason: error?.message ?? 'it did not say', omitted })
+        logger.warn('traces_not_taken', {
+          endpoint: maskAddress(endpoint),
+          reason: error?.message ?? 'it did not say',
+          omitted,
+        })
     },
   })
 }

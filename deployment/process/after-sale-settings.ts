@@ -21,6 +21,7 @@ const databaseOf = (whose: string) => ({
 
 const partyOf = (whose: string) => ({
   is: text().refine(isHttpUrl, 'must be an http or https address').optional(),
+  takesLogin: true as const,
   doc: `URL of the ${whose} (docs/guides/integrate.md). Default: see MARTILLO_PROVIDERS`,
 })
 

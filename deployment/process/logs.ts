@@ -42,6 +42,7 @@ export const logsSection = configSection('logs', {
   otlpLogsEndpoint: {
     is: text().refine(isHttpUrl, 'must be an http or https address').optional(),
     env: 'OTEL_EXPORTER_OTLP_LOGS_ENDPOINT',
+    takesLogin: true,
     scope: 'machine',
     doc: 'Full URL of an OTLP/HTTP logs endpoint, such as http://collector:4318/v1/logs. Default: logs are not exported',
   },

@@ -8,6 +8,7 @@
  * Source: docs/internals/style.md, "Configuration"; docs/internals/spec.md CONFIG1 to CONFIG7.
  */
 import { z } from 'zod'
+import { hasLogin, maskAddress } from './address-logins.ts'
 
 export interface Setting {
   /** The schema: one of the kinds below, with `.default` or `.optional`. Use `.refine` for further checks. */
@@ -16,6 +17,8 @@ export interface Setting {
   /** The variable's name, if it is not derived from the key, such as `SQS_QUEUE_URL`. */
   readonly env?: string
   readonly secret?: boolean
+  /** An address whose `user:password@` is sent as basic authentication. Other settings refuse one, unless they are `secret`. */
+  readonly takesLogin?: true
   /** Members compare and inherit the settings of the `deployment`, which is the default. Those of a `machine` may differ. */
   readonly scope?: 'machine' | 'deployment'
   /** Why a member cannot take this setting of the deployment from the others. The settings page prints it. */
@@ -127,6 +130,8 @@ export function loadConfig<const All extends ConfigSections>(
 /** Returns the values of one section, and appends its validation errors to `faults`. */
 function load({ name, settings, rules }: ConfigSection, sources: ConfigSources, faults: string[]): unknown {
   const given = givenFor(settings, sources)
+  faults.push(...refuseLogins(settings, given))
+
   const shape = Object.fromEntries(Object.entries(settings).map(([key, { is }]) => [key, is]))
   const values = Object.entries(given).map(([key, { value }]) => [key, value])
   const { success, data, error } = z.object(shape).safeParse(Object.fromEntries(values))
@@ -139,10 +144,21 @@ function load({ name, settings, rules }: ConfigSection, sources: ConfigSources, 
     const key = path[0] as string
     const setting = settings[key] as Setting
     const { where, shown } = given[key] as Given
-    const not = setting.secret === true ? '' : `, not ${JSON.stringify(shown)}`
+    const not =
+      setting.secret === true
+        ? ''
+        : `, not ${JSON.stringify(typeof shown === 'string' ? maskAddress(shown) : shown)}`
     faults.push(`${where} ${code === 'custom' ? message : dueInWords(setting)}${not}`)
   }
   return undefined
+}
+
+function refuseLogins(settings: Settings, given: Readonly<Record<string, Given>>): string[] {
+  return Object.entries(given).flatMap(([key, { shown, where }]) => {
+    const { secret, takesLogin } = settings[key] as Setting
+    const isRefused = secret !== true && takesLogin !== true && hasLogin(String(shown))
+    return isRefused ? [`${where} cannot have a user name or password in its address: remove them`] : []
+  })
 }
 
 interface Given {
@@ -232,11 +248,16 @@ export function describeConfig(
         variable: variableOf(key, setting),
         doc: setting.doc,
         kind: kindInWords(setting),
-        ...(value === undefined ? {} : { value: setting.secret === true ? '[secret]' : String(value) }),
+        ...(value === undefined ? {} : { value: showValue(setting, String(value)) }),
         ...(standard === undefined ? {} : { default: String(standard) }),
       }
     }),
   )
+}
+
+function showValue({ secret }: Setting, value: string): string {
+  if (secret === true) return '[secret]'
+  return hasLogin(value) ? maskAddress(value) : value
 }
 
 /** The schema without its default. */

@@ -2,11 +2,12 @@
  * Structured logging, with one JSON object per line. No other file imports pino.
  *
  * The message is a stable event name, and the details are fields. Each `main.ts` builds one logger and passes
- * it down; pure code does not log. Fields named in `redactedFields` are masked.
+ * it down; pure code does not log. Fields named in `redactedFields` are masked, and so is the login of any address.
  *
  * Source: docs/internals/style.md, "Configuration, logs, metrics".
  */
 import pino from 'pino'
+import { maskLogins } from './address-logins.ts'
 
 export const logLevels = ['debug', 'info', 'warn', 'error', 'silent'] as const
 export type LogLevel = (typeof logLevels)[number]
@@ -66,6 +67,7 @@ export function createLogger(options: {
       timestamp: pino.stdTimeFunctions.isoTime,
       formatters: { level: (label) => ({ level: label }) },
       redact: { paths: redactedPaths, censor: '[secret]' },
+      hooks: { streamWrite: maskLogins },
       serializers: { error: pino.stdSerializers.err },
     },
     copy === undefined ? destination : pino.multistream([...own, { level: copyLevel, stream: copy }]),

@@ -4,6 +4,7 @@
  * Mail, texts, cards, the backup, the certificate and the after-sale services keep their own records.
  * Source: docs/internals/spec.md SERVICE7.
  */
+import { maskLogins } from './address-logins.ts'
 import type { Clock } from './clock.ts'
 
 /** Each is also the name of a readiness check. */
@@ -54,7 +55,7 @@ export class OutsideCalls {
     parts.delete(part)
     if (failure === undefined) return
 
-    const reason = explain(failure).replace(/\p{C}/gu, ' ').slice(0, reasonLengthMax)
+    const reason = maskLogins(explain(failure)).replace(/\p{C}/gu, ' ').slice(0, reasonLengthMax)
     parts.set(part, { reason, atMs: this.#clock.monotonicMs() })
     const [oldest = part] = parts.keys()
     if (parts.size > partsMax) parts.delete(oldest)

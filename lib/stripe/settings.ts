@@ -19,6 +19,7 @@ export const stripeAccountSettings = {
   },
   paymentsUrl: {
     is: text().refine(isHttpUrl, 'must be an http or https address').optional(),
+    takesLogin: true,
     doc: "URL of your own payment provider (docs/guides/integrate.md). With stripeKey it is the address of Stripe's API, by default https://api.stripe.com",
   },
 } as const

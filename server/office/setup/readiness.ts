@@ -2,6 +2,7 @@
 
 import { X509Certificate } from 'node:crypto'
 import type { MailerStatus } from '../../../lib/mail/mailer.ts'
+import { maskLogins } from '../../../lib/runtime/address-logins.ts'
 import { readSmallFile } from '../../../lib/runtime/bounded-file.ts'
 import { measureFreeSpace, type ReadFreeBytes } from '../../../lib/runtime/free-space.ts'
 import type { OutsideCalls } from '../../../lib/runtime/outside-calls.ts'
@@ -144,7 +145,8 @@ const results = {
   ],
 } as const
 
-function report(code: keyof typeof results, detail = ''): ReadinessCheck {
+function report(code: keyof typeof results, given = ''): ReadinessCheck {
+  const detail = maskLogins(given)
   const [name, state, text] = results[code]
   return { name, state, code, text: text.replace('{}', () => detail), detail }
 }
