@@ -43,6 +43,8 @@ spec:
                 - restore
                 - /backups/FILE
                 - --data=/data
+                # --live if this cluster replaces the original, or --drill for a trial.
+                - --PURPOSE
                 # - --identity=/etc/martillo/backup-key/identity
                 - --cluster=CLUSTER
                 - --node-id=NODE

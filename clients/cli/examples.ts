@@ -15,7 +15,7 @@ const examples = [
   'state replace 3 4=127.0.0.1:7104 --state 127.0.0.1:7101',
   'state rebuild 3 --data data/state-3 --state 127.0.0.1:7101',
   'state backup backups --health http://127.0.0.1:8101',
-  'state restore FILE --data data/state-1 --cluster restored',
+  'state restore FILE --data data/state-1 --cluster restored --live',
   'state recover --data data/state-1 --cluster recovered',
   'state set-aside --state 10.0.0.1:7001',
   'state drop-entry --data data/state-1 --index 4711 --term 3',

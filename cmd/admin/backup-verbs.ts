@@ -3,6 +3,7 @@ import { type Command, Option } from 'commander'
 import { withTargetOptions } from '../../clients/cli/index.ts'
 import type { BackupOptions } from './backup-command.ts'
 import type { RestoreCommandOptions } from './restore-command.ts'
+import { withPurposeOptions } from './restore-purpose.ts'
 import { asFailures, type Shell } from './shell.ts'
 
 const jsonHelp = 'print machine-readable lines'
@@ -44,12 +45,11 @@ Examples:
     .action((file: string, options: BackupOptions) =>
       asFailures(async () => (await import('./backup-command.ts')).runBackup(file, options, shell)),
     )
-  withBackupReadOptions(program.command('restore <backup>'))
+  withBackupReadOptions(withPurposeOptions(program.command('restore <backup>')))
     .description(
       'create a data folder from a backup file, or from the folder or s3:// address of a continuous backup',
     )
     .requiredOption('--data <folder>', 'the new data folder; it must be empty or absent')
-    .option('--drill', 'start the copy in drill mode, in which nothing is sent, charged or shipped')
     .option('--cluster <name>', 'for a cluster: its new name, which must differ from the old one')
     .option('--node-id <number>', 'for a cluster: the node that will use this folder', '1')
     .option('--members <list>', 'for a cluster: all members, as 1=host:port,2=host:port,3=host:port')
@@ -57,9 +57,10 @@ Examples:
     .addHelpText(
       'after',
       `
+Give --live or --drill. At a terminal, the command asks if both are missing.
 Examples:
-  $ martillo restore monday.tar.gz --data restored
-  $ martillo restore s3://backups/martillo --data restored --at 2027-03-01T18:30:00Z`,
+  $ martillo restore monday.tar.gz --data trial --drill
+  $ martillo restore s3://backups/martillo --data restored --live --at 2027-03-01T18:30:00Z`,
     )
     .action((backup: string, options: RestoreCommandOptions) =>
       asFailures(async () => (await import('./restore-command.ts')).runRestore(backup, options, shell)),

@@ -37,6 +37,7 @@ import {
   restoreBackup,
 } from '../../state-cluster/index.ts'
 import { memberOf } from '../state.ts'
+import type { RestorePurpose } from './restore-purpose.ts'
 
 /** Writes `<folder>/martillo-<time>.backup[.age]` from the first node that has caught up, and resolves with its path and size. */
 export async function backUp(options: {
@@ -91,7 +92,11 @@ export function readNodeIdentity(options: NodeOptions): NodeIdentity {
 }
 
 export async function restore(
-  options: NodeOptions & { readonly file: string; readonly dataDir: string },
+  options: NodeOptions & {
+    readonly file: string
+    readonly dataDir: string
+    readonly purpose: RestorePurpose
+  },
 ): Promise<Restored> {
   const { file, dataDir } = options
   const node = readNodeIdentity(options)
@@ -109,7 +114,7 @@ export async function restore(
     dataDir,
     nowMs: systemClock.nowMs(),
   })
-  await writeDrillRecord(dataDir, describeRestored(restored.sourceId))
+  await writeDrillRecord(dataDir, describeRestored(restored.sourceId, options.purpose))
   return restored
 }
 

@@ -32,6 +32,7 @@ import { checkFolder } from '../../state-cluster/index.ts'
 import { knownVariables } from '../roles.ts'
 import { readNodeIdentity } from './copies.ts'
 import { describeOverdueLots } from './overdue-lots.ts'
+import { choosePurpose, type PurposeOptions } from './restore-purpose.ts'
 import type { Shell } from './shell.ts'
 
 export interface ReadOptions extends Pick<KeyOptions, 'identity' | 'passphraseFile'> {
@@ -40,9 +41,8 @@ export interface ReadOptions extends Pick<KeyOptions, 'identity' | 'passphraseFi
   readonly json?: true
 }
 
-export interface RestoreCommandOptions extends ReadOptions {
+export interface RestoreCommandOptions extends ReadOptions, PurposeOptions {
   readonly data: string
-  readonly drill?: true
   readonly cluster?: string
   readonly nodeId: string
   readonly members?: string
@@ -55,11 +55,11 @@ export async function runRestore(
 ): Promise<void> {
   const node = chooseIdentity(options)
   const restore = await openSource(source, options, io)
+  const purpose = await choosePurpose(options, io)
   const summary = await intoEmptyFolder(options.data, async (folder) => {
     const restored = await restore({ folder, node, keepsPictures: true })
     await writeDrillRecord(folder, {
-      ...describeRestored(restored.sourceId),
-      ...(options.drill && { state: 'requested' }),
+      ...describeRestored(restored.sourceId, purpose),
       ...(restored.prefix !== undefined && { source: isBucket(source) ? source : resolve(source) }),
     })
     return restored

@@ -15,6 +15,7 @@ import type { ClusterView } from '../../protocol/operating/cluster-view.ts'
 import { knownVariables } from '../roles.ts'
 import type { MemberVerb } from './members.ts'
 import { describeOverdueLots } from './overdue-lots.ts'
+import { choosePurpose, type PurposeOptions, withPurposeOptions } from './restore-purpose.ts'
 import { asFailures, print, type Shell } from './shell.ts'
 
 interface Json {
@@ -38,7 +39,7 @@ interface BackupOptions extends Json {
   readonly health: string
 }
 
-interface RestoreOptions extends Json {
+interface RestoreOptions extends Json, PurposeOptions {
   readonly data: string
   readonly nodeId: string
   readonly cluster: string
@@ -181,8 +182,7 @@ function registerCopyVerbs(state: Command, shell: Shell): void {
         print(shell, options, { text, facts: { event: 'backed_up', ...made } })
       }),
     )
-  state
-    .command('restore <file>')
+  withPurposeOptions(state.command('restore <file>'))
     .description('create a data folder from a backup, and verify its hash')
     .requiredOption('--data <folder>', 'the data folder to create')
     .requiredOption('--cluster <name>', 'name of the restored cluster; must differ from the original name')
@@ -193,7 +193,15 @@ function registerCopyVerbs(state: Command, shell: Shell): void {
       asFailures(async () => {
         const { restore } = await import('./copies.ts')
         const { data: dataDir, nodeId, cluster, members } = options
-        const { groups, overdueLots, takenAtMs } = await restore({ file, dataDir, nodeId, cluster, members })
+        const purpose = await choosePurpose(options, shell.io)
+        const { groups, overdueLots, takenAtMs } = await restore({
+          file,
+          dataDir,
+          nodeId,
+          cluster,
+          members,
+          purpose,
+        })
         for (const group of groups) {
           const text = `group ${group.groupId}: entry ${group.index}, state ${group.stateHash}`
           print(shell, options, { text, facts: { event: 'restored', takenAtMs, ...group, overdueLots } })

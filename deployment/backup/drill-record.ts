@@ -26,8 +26,8 @@ export async function writeDrillRecord(dataDir: string, record: DrillRecord): Pr
 }
 
 /** All nodes of a restored cluster use the same tag, and so write the same mark. */
-export const describeRestored = (sourceId: string): DrillRecord => ({
-  state: 'restored',
+export const describeRestored = (sourceId: string, purpose: 'drill' | 'live'): DrillRecord => ({
+  state: purpose === 'drill' ? 'requested' : 'restored',
   replaces: { ids: [sourceId], tag: 'restore' },
 })
 

@@ -42,7 +42,7 @@ export async function recoverMember(dataDir: string, isLossAccepted: boolean): P
 
   const cluster = randomBytes(16).toString('hex')
   const { overdueLots } = await recoverFolder({ dataDir, clusterId: cluster, nowMs: systemClock.nowMs() })
-  await writeDrillRecord(dataDir, describeRestored(file.cluster))
+  await writeDrillRecord(dataDir, describeRestored(file.cluster, 'live'))
   await writeMemberFile(dataDir, { ...leaveAlone(file), cluster })
   const lost = file.members
     .filter(({ nodeId }) => nodeId !== file.nodeId)

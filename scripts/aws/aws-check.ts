@@ -152,7 +152,7 @@ try {
     }),
   )
   const backup = String(stateSettings['MARTILLO_BACKUP_TO'])
-  succeeded(await martillo(['restore', backup, '--data', join(folder, 'restored')], stateEnv))
+  succeeded(await martillo(['restore', backup, '--live', '--data', join(folder, 'restored')], stateEnv))
   print('Stored a picture and a report, and restored the continuous backup.')
 
   const granted = listPermissions(grants)

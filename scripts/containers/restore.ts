@@ -29,7 +29,11 @@ export async function restoreAll({ site, images, note, count, load }: Scene): Pr
   const manifest = readFileSync(`${manifests}/restore.yaml`, 'utf8')
   const cluster = 'martillo-dev-2'
   for (const node of ['1', '2', '3']) {
-    const text = manifest.replace('FILE', file).replace('CLUSTER', cluster).replaceAll('NODE', node)
+    const text = manifest
+      .replace('FILE', file)
+      .replace('CLUSTER', cluster)
+      .replace('PURPOSE', 'live')
+      .replaceAll('NODE', node)
     await site.runJob(`restore-${node}`, second, objectsIn(text))
   }
   site.configure({ MARTILLO_CLUSTER: cluster })

@@ -315,7 +315,13 @@ describe.skipIf(!isHere)('manifests', () => {
 
   test('the manifest that restores a volume has no fault', async () => {
     const text = readFileSync(`${manifests}/restore.yaml`, 'utf8')
-    const names = { NODE: '1', FILE: 'martillo.backup', CLUSTER: 'again', IMAGE: 'martillo:1' }
+    const names = {
+      NODE: '1',
+      FILE: 'martillo.backup',
+      CLUSTER: 'again',
+      PURPOSE: 'live',
+      IMAGE: 'martillo:1',
+    }
     const filled = Object.entries(names).reduce(
       (filling, [word, name]) => filling.replaceAll(word, name),
       text,

@@ -55,6 +55,7 @@ async function keepData(version: string): Promise<Pick<Release, 'folder' | 'back
       'state',
       'restore',
       file,
+      '--live',
       '--data',
       join(cluster.folder, 'restored'),
       '--cluster',

@@ -73,7 +73,7 @@ try {
     'the data file takes only the space that it needs',
   )
   await run('backup', 'sale.tar.gz', '--url', second.url)
-  await run('restore', 'sale.tar.gz', '--data', 'restored')
+  await run('restore', 'sale.tar.gz', '--live', '--data', 'restored')
   await checkSold(await start('restored'), id)
   console.log(`${process.platform}: the bid is in the restored backup`)
 } finally {

@@ -106,7 +106,7 @@ test.runIf(here)(
   'LONG5 after a restore, staff enter the known result and take down the warning',
   async () => {
     const restored = join(folder, 'restored')
-    const { stdout } = await martillo(['restore', backup, '--data', restored])
+    const { stdout } = await martillo(['restore', backup, '--live', '--data', restored])
     expect(stdout).toContain('2 overdue lots will close on a later day')
     house = await startHouse({ dataDir: restored })
     const guest = await openPage(`/auction/${lotIdOf(id, '2')}`, 'may be missing', 'restored-lot')

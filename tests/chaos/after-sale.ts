@@ -125,7 +125,9 @@ async function backUpState({ cluster, processes }: OrderServices): Promise<() =>
     const linked = [...cluster.servers, ...processes.orders.filter(({ isRunning }) => isRunning)]
     for (const station of [...linked, node]) await station.kill()
     renameSync(node.dataDir, `${node.dataDir}.lost`)
-    succeeded(await martillo(['state', 'restore', path, '--data', node.dataDir, '--cluster', 'restored']))
+    succeeded(
+      await martillo(['state', 'restore', path, '--live', '--data', node.dataDir, '--cluster', 'restored']),
+    )
     await node.start({ MARTILLO_CLUSTER: 'restored' })
     await allSettled(linked.map((station) => station.start()))
   }

@@ -39,7 +39,7 @@ test('BACKUP3 and BACKUP4: one file restores bids, pictures and keys; a damaged 
     writeFileSync(path, damaged)
     for (const args of [
       ['verify', path],
-      ['restore', path, '--data', dataDir],
+      ['restore', path, '--live', '--data', dataDir],
     ])
       expect(await martillo(args)).toMatchObject({
         code: 1,
@@ -47,10 +47,16 @@ test('BACKUP3 and BACKUP4: one file restores bids, pictures and keys; a damaged 
       })
     expect(existsSync(dataDir)).toBe(false)
   }
-  const onTop = await martillo(['restore', file, '--data', house.dataDir])
+  for (const purposes of [[], ['--live', '--drill']])
+    for (const restore of [['restore'], ['state', 'restore', '--cluster', 'copy']]) {
+      const unclear = await martillo([...restore, file, '--data', dataDir, ...purposes])
+      expect(unclear).toMatchObject({ code: 2, stderr: expect.stringContaining('--drill') })
+      expect(existsSync(dataDir)).toBe(false)
+    }
+  const onTop = await martillo(['restore', file, '--live', '--data', house.dataDir])
   expect(onTop).toMatchObject({ code: 1, stderr: expect.stringContaining('is not empty') })
 
-  await runJson(['restore', file, '--data', dataDir])
+  await runJson(['restore', file, '--live', '--data', dataDir])
   for (const name of ['jwt.secret', 'webhook.key', 'ledger.key'])
     expect(readFileSync(join(dataDir, name))).toEqual(readFileSync(join(house.dataDir, name)))
   const restored = await houseForTest({ dataDir })
@@ -126,7 +132,7 @@ test('BACKUP1 and BACKUP3: a cluster is backed up from a node that has caught up
   expect(plain).toHaveLength(1)
   succeeded(await martillo(['verify', join(folder, 'plain', plain[0] as string)]))
 
-  await runJson(['restore', file, '--data', join(folder, 'restored')])
+  await runJson(['restore', file, '--live', '--data', join(folder, 'restored')])
   const restored = await houseForTest({ dataDir: join(folder, 'restored') })
   expect(await readLot(restored.url, lot)).toEqual({ bidCount: 1, hasPicture: true })
 })

@@ -152,7 +152,7 @@ test('a restore from before the payments finds them, and charges nobody again', 
   await house.stop('SIGKILL')
 
   fake.idempotencyKeys.clear()
-  await runJson(['restore', file, '--data', join(folder, 'second')])
+  await runJson(['restore', file, '--live', '--data', join(folder, 'second')])
   // Staff are quicker than the reconciliation.
   fake.before = ({ path }) => (path === '/v1/events' ? 500 : undefined)
   await start(join(folder, 'second'))

@@ -80,7 +80,7 @@ test('BACKUP5: after the data folder is destroyed under load, S3 has every bid o
   await load.done
 
   const dataDir = join(folder, 'restored')
-  const first = await runJson(['restore', location, '--data', dataDir, '--identity', identity], env)
+  const first = await runJson(['restore', location, '--live', '--data', dataDir, '--identity', identity], env)
   const restored = await houseForTest({ dataDir, env: settings })
   for (const [lot, times] of acknowledged) {
     const due = countBefore(times, destroyedAtMs - 5_000)
@@ -132,7 +132,9 @@ test.runIf(isLongRun)(
       [[], 3],
     ] as const) {
       const dataDir = join(folder, `restored-${bidCount}`)
-      expect(await runJson(['restore', location, '--data', dataDir, ...args])).toMatchObject({ prefix })
+      expect(await runJson(['restore', location, '--live', '--data', dataDir, ...args])).toMatchObject({
+        prefix,
+      })
       const restored = await houseForTest({ dataDir })
       expect(await readLot(restored.url, lot)).toEqual({ bidCount, hasPicture: true })
       await restored.stop()
@@ -162,7 +164,7 @@ test.runIf(isLongRun)(
     const [, advised = ''] =
       /last log segments are missing, so changes after (\S+)/.exec(await refusal()) ?? []
     succeeded(await martillo(['verify', location, '--at', advised]))
-    expect(await runJson(['restore', location, '--data', join(folder, 'partial')])).toMatchObject({
+    expect(await runJson(['restore', location, '--live', '--data', join(folder, 'partial')])).toMatchObject({
       warnings: [expect.stringContaining(`changes after ${advised} are missing`)],
     })
   },
@@ -213,7 +215,7 @@ test.runIf(isLongRun)('BACKUP5: in a cluster, the next leader continues the back
   await cluster.servers[0]?.stop()
   await cluster.close()
 
-  await runJson(['restore', location, '--data', join(folder, 'restored')])
+  await runJson(['restore', location, '--live', '--data', join(folder, 'restored')])
   const restored = await houseForTest({ dataDir: join(folder, 'restored') })
   expect(await readLot(restored.url, lot)).toEqual({ bidCount: 2, hasPicture: true })
 })
@@ -260,7 +262,7 @@ test.runIf(isLongRun && hasPostgres)(
       [location, two],
     ] as const) {
       const dataDir = join(folder, `restored-${orders.length}`)
-      expect(await runJson(['restore', source, '--data', dataDir])).toMatchObject({
+      expect(await runJson(['restore', source, '--live', '--data', dataDir])).toMatchObject({
         hasPostgres: true,
         warnings: [],
       })

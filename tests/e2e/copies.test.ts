@@ -50,7 +50,7 @@ describe('copies of the state', () => {
 
     const dataDir = join(cluster.folder, 'restored')
     const restore = (file: string, to: string, name = 'restored') =>
-      martillo(['state', 'restore', file, '--data', to, '--cluster', name, '--json'])
+      martillo(['state', 'restore', file, '--live', '--data', to, '--cluster', name, '--json'])
     const restored = await restore(path, dataDir)
     expect(succeeded(restored).stdout).toContain('"event":"restored"')
     const house = await startHouse({ dataDir })
@@ -157,7 +157,7 @@ test('TIMELINE5, TIMELINE6 and CLIENT23: a sale that ends again in a restored ho
   const notifier = cluster.notifier as Station
   for (const station of [server, notifier, node]) await station.kill()
   renameSync(node.dataDir, `${node.dataDir}.lost`)
-  const argv = ['state', 'restore', path, '--data', node.dataDir, '--cluster', 'restored', '--json']
+  const argv = ['state', 'restore', path, '--live', '--data', node.dataDir, '--cluster', 'restored', '--json']
   succeeded(await martillo(argv))
   await node.start({ MARTILLO_CLUSTER: 'restored' })
   await Promise.all([server.start(), notifier.start()])

@@ -43,7 +43,7 @@ test('BACKUP8, BACKUP9, BACKUP10, BACKUP11: a copy sends and charges nothing unt
   expect(doctor.stdout).toMatch(/warn +backup +.* is on the same disk as the data/)
 
   const dataDir = join(folder, 'restored')
-  await runJson(['restore', location, '--data', dataDir])
+  await runJson(['restore', location, '--live', '--data', dataDir])
   const options = {
     dataDir,
     env: { ...env, MARTILLO_STRIPE_KEY: stripe.key, MARTILLO_PAYMENTS_URL: stripe.url },

@@ -143,7 +143,9 @@ test('after an erasure no response, export, log or side file has the details, an
   )
 
   await run(operator, 'backup', join(work, 'backup.tar.gz'))
-  succeeded(await martillo(['restore', join(work, 'backup.tar.gz'), '--data', join(work, 'restored')]))
+  succeeded(
+    await martillo(['restore', join(work, 'backup.tar.gz'), '--live', '--data', join(work, 'restored')]),
+  )
 
   const { stderr, stdout } = await house.stop()
   expect(stdout + stderr).not.toMatch(anyDetail)

@@ -703,7 +703,8 @@ describe
       await journey.killServer()
 
       const dataDir = join(journey.folder, 'restored')
-      await runProgram(process.execPath, [command, 'restore', backup, '--data', dataDir], journey.folder)
+      const restore = ['restore', backup, '--live', '--data', dataDir]
+      await runProgram(process.execPath, [command, ...restore], journey.folder)
       const restored = await startHouse({ dataDir })
       try {
         const http = houseHttp(restored.url, restored.operatorToken())

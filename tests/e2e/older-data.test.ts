@@ -74,7 +74,12 @@ describe.each(['0.1.0', ...keptReleases().map(({ version }) => version)])('data 
     unpackFiles(readPart(version, 'start-killed'), dataDir)
     for (const name of readdirSync(dataDir))
       if (name.startsWith('state')) rmSync(join(dataDir, name), { recursive: true })
-    succeeded(await martillo(['state', 'restore', file, '--data', dataDir, '--cluster', 'copy'], clockEnv()))
+    succeeded(
+      await martillo(
+        ['state', 'restore', file, '--live', '--data', dataDir, '--cluster', 'copy'],
+        clockEnv(),
+      ),
+    )
     await expectWhole(dataDir, { isRestored: true })
   })
 })

@@ -45,7 +45,7 @@ describe.each(versions)('a sale day of %s', (version) => {
     else unpackFiles(bytes, backup)
     const env = setClockAfter(kept.killedAtMs, folder)
     expect(await runJson(['verify', backup], env)).toMatchObject({ pictures: 1 })
-    await runJson(['restore', backup, '--data', dataDir], env)
+    await runJson(['restore', backup, '--live', '--data', dataDir], env)
     await expectWhole(dataDir, env, true)
   })
 })

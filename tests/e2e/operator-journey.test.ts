@@ -199,7 +199,17 @@ test('2. the data folder is destroyed during a sale, and restored with every bid
   await service.kill()
   bidding.abandon()
 
-  await runJson(['restore', location, '--data', dataDir, '--identity', identity, '--config', settingsFile])
+  await runJson([
+    'restore',
+    location,
+    '--live',
+    '--data',
+    dataDir,
+    '--identity',
+    identity,
+    '--config',
+    settingsFile,
+  ])
   await service.start()
   const { bidCount, hasPicture } = await readLot(url, lot)
   expect(bidCount).toBeGreaterThanOrEqual(due)

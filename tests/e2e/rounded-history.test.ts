@@ -101,7 +101,7 @@ test('STORE9 and LEDGER11: books that release 0.4.0 rounded open exactly, from i
   await old.stop()
 
   succeeded(await martillo(['verify', dataDir, backup]))
-  succeeded(await martillo(['restore', backup, '--data', restored]))
+  succeeded(await martillo(['restore', backup, '--live', '--data', restored]))
   for (const copy of [dataDir, restored]) {
     const house = await houseForTest({ dataDir: copy })
     expect(await readBooks(house, sales)).toMatchObject(books)

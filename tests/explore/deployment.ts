@@ -257,7 +257,7 @@ export class Deployment {
     this.#station = this.#createStation()
     for (const args of [
       ['verify', this.#backupFile],
-      ['restore', this.#backupFile, '--data', this.#station.dataDir],
+      ['restore', this.#backupFile, '--live', '--data', this.#station.dataDir],
     ]) {
       const { code, stderr, stdout } = await collect(spawnMartillo(args, withoutInherited, this.#main)).exit
       if (code !== 0) throw new Finding(`${args[0]} failed`, stdout + stderr)
