@@ -39,9 +39,7 @@ export const signInBodies = {
     email: email.exactOptional(),
     role: staffRole
       .exactOptional()
-      .describe(
-        'Without it, the person is an operator until an operator gives them a job, and a volunteer from then on',
-      ),
+      .describe('Default: `volunteer`, who may do only the jobs that they are given in a sale'),
   }),
   signOutStaff: z.object({
     saleId: saleId.exactOptional().describe('For a manager: the sale in which the person has a job'),

@@ -99,7 +99,9 @@ test('SIGNIN5 a seller gets a link only for an account that is used in their sal
 
 test("SIGNIN6 invited staff work on the organiser's sales for weeks, until they are removed", async () => {
   const sale = await createSale(operator)
-  const invited = (await post('/staff', operator, { name: '李 <b>', email: ' Li@Example.org ' })).body
+  const invited = (
+    await post('/staff', operator, { name: '李 <b>', email: ' Li@Example.org ', role: 'operator' })
+  ).body
   expect(invited['mailed']).toBe(false)
   aheadMs = 6 * dayMs
   const token = (await redeem(invited['code'])).body['token'] as string

@@ -2,6 +2,7 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { systemClock } from '../../../../lib/runtime/clock.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
 import { startMailServer } from '../../../../tests/support/mail-server.ts'
 import { TestHouse } from '../../../testing/test-server.ts'
 
@@ -68,8 +69,17 @@ test('PERMIT11 a volunteer creates no sale, auction, copy or consignor, also aft
   expect(await statusOf(idle, 'POST /consignors', { name: 'Cleo', commission: { bands: [] } })).toBe(403)
 })
 
-test('PERMIT11 somebody who was invited without a role is an operator until an operator gives them a job', async () => {
-  const invitation = await must(operator, 'POST /staff', { name: 'Dory' })
+test('PERMIT11 an invitation without a role makes a volunteer', async () => {
+  const token = await redeem(await must(operator, 'POST /staff', { name: 'Dora' }))
+  expect(await statusOf(token, 'POST /backups', {})).toBe(403)
+  expect(await statusOf(token, 'POST /sales', { title: 'Mine' })).toBe(403)
+})
+
+test('PERMIT11 an operator whom 0.12.0 invited without a role is one until an operator gives them a job', async () => {
+  const id = 'staff:dory' as SubjectId
+  const stored = { id, name: 'Dory', role: 'operator', hasDefaultRole: true, by: { subject: id } } as const
+  await house.cluster.propose(house.cluster.groupOf(), { type: 'add_staff', ...stored })
+  const invitation = { ...(await must(operator, `POST /staff/${id}/sign-in-link`, {})), id }
   const asOperator = await redeem(invitation)
   const giveJob = (by: string) => must(by, `PUT /sales/${sale}/staff/${invitation.id}`, { jobs: ['door'] })
   await giveJob((await hire('manager')).token)

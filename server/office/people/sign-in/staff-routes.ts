@@ -70,7 +70,7 @@ async function inviteStaff(
   body: HttpBodyOf<'inviteStaff'>,
 ): Promise<HttpAnswer> {
   const { cluster } = context
-  const member = { ...body, role: body.role ?? 'operator' }
+  const member = { ...body, role: body.role ?? 'volunteer' }
   const by = senderOf(call, undefined)
   const id = (invitedPrefix + buyerIdOf(by.subject, call.requestId, JSON.stringify(member))) as SubjectId
   const reply = await cluster.propose(firstGroup(cluster), {
@@ -78,7 +78,6 @@ async function inviteStaff(
     id,
     ...member,
     by,
-    ...(body.role === undefined && { hasDefaultRole: true }),
   })
   if (!reply.ok) return problemAnswer(reply.code, { detail: 'the staff list is full: remove someone first' })
   const link = await createLink(context, call, grantFor(id, member.role))
