@@ -20,6 +20,7 @@ import {
 import { formatBid } from './amounts.ts'
 import { registerEditVerb } from './auction-edit.ts'
 import { usageFailure } from './failure.ts'
+import { readCurrency } from './house-currency.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { readTerms, type TermOptions, withTermOptions } from './term-options.ts'
@@ -28,7 +29,7 @@ import { readAmount, readAuctionId, readDuration, readInteger } from './values.t
 
 type CreateOptions = TargetOptions &
   TermOptions &
-  Required<Pick<TermOptions, 'currency' | 'duration' | 'opening' | 'title'>>
+  Required<Pick<TermOptions, 'duration' | 'opening' | 'title'>>
 
 interface ListOptions extends TargetOptions {
   readonly closing?: true
@@ -45,7 +46,7 @@ export function registerAuctionVerbs(program: Command, io: Io): void {
         .command('create')
         .description('create an auction that opens now or later')
         .requiredOption('--title <text>', 'title shown to bidders'),
-      { opening: '1.00', duration: '10m', currency: 'USD', format: 'english' },
+      { opening: '1', duration: '10m', format: 'english' },
     ),
   )
     .addHelpText(
@@ -154,10 +155,12 @@ function printAuction(target: Target, view: AuctionView, io: Io): void {
 }
 
 async function createAuction(target: Target, options: CreateOptions, io: Io): Promise<void> {
-  const { currency, duration, opening, title } = options
+  const { duration, opening, title } = options
+  const currency = await readCurrency(target, options.currency)
   const terms = {
     tags: [],
     ...readTerms(options, currency),
+    currency,
     title,
     openingBid: readAmount(opening, currency),
     durationMs: readDuration(duration),

@@ -14,6 +14,7 @@ import { apiOf } from '../core/api/index.ts'
 import { type HouseHttp, ProblemError } from '../core/index.ts'
 import { formatAmount } from './amounts.ts'
 import { usageFailure } from './failure.ts'
+import { houseCurrencyHelp, readCurrency } from './house-currency.ts'
 import { type Io, inert, printJson, printLine } from './io.ts'
 import { print } from './sale-shared.ts'
 import { readPremium } from './sale-terms.ts'
@@ -44,7 +45,7 @@ interface Session {
 }
 
 const commissionHelp = 'a rate such as 15%, or bands such as 0:15%,5000:10%'
-const currencyHelp = 'currency in which the amounts of the terms are written'
+const currencyHelp = `currency in which the amounts of the terms are written. ${houseCurrencyHelp}`
 
 const withDetails = (command: Command): Command =>
   command
@@ -53,7 +54,7 @@ const withDetails = (command: Command): Command =>
     .option('--postal-address <text>', 'postal address')
     .option('--code <code>', "short name that a lot's consignor field may use instead of the name")
     .option('--minimum <amount>', 'least commission on a sold lot')
-    .option('--currency <code>', currencyHelp, 'USD')
+    .option('--currency <code>', currencyHelp)
 
 export function registerConsignorVerbs(program: Command, io: Io): void {
   const consignor = program
@@ -86,11 +87,7 @@ export function registerConsignorVerbs(program: Command, io: Io): void {
       .option('--commission <terms>', commissionHelp)
       .option('--reprice <sale>', 'also apply the terms to the lots already sold in this sale'),
   )
-  define('list', 'list consignors with their terms', 'list', list).option(
-    '--currency <code>',
-    currencyHelp,
-    'USD',
-  )
+  define('list', 'list consignors with their terms', 'list', list).option('--currency <code>', currencyHelp)
   define(
     'statement <sale> [consignor]',
     "show one consignor's statement, or the totals of all",
@@ -160,7 +157,7 @@ async function findStatement(http: HouseHttp, sale: string, text: string): Promi
   return byId ?? apiOf(http).showStatement({ id: saleId, consignorId: (await findConsignor(http, text)).id })
 }
 
-function readCommission({ commission, currency = 'USD', minimum }: Options, before?: Commission): Commission {
+function readCommission({ commission, minimum }: Options, currency: string, before?: Commission): Commission {
   const least = minimum === undefined ? before?.minimum : readAmount(minimum, currency)
   return {
     bands: commission === undefined ? (before?.bands ?? []) : readPremium(commission, currency),
@@ -184,7 +181,7 @@ function formatCommission({ bands, minimum }: Commission, currency: string): str
   return [...rates, ...least].join(', ') || 'none'
 }
 
-const formatConsignors = (consignors: readonly ConsignorBody[], { currency = 'USD' }: Options): string =>
+const formatConsignors = (consignors: readonly ConsignorBody[], currency: string): string =>
   table(
     ['ID', 'CODE', 'NAME', 'E-MAIL', 'COMMISSION'].map((title) => ({ title })),
     consignors.map(({ code = '-', commission, email = '-', id, name }) => [
@@ -195,29 +192,32 @@ const formatConsignors = (consignors: readonly ConsignorBody[], { currency = 'US
   )
 
 async function add({ http, io, options, target }: Session): Promise<void> {
-  const consignor = { name: '', ...readDetails(options), commission: readCommission(options) }
+  const currency = await readCurrency(target, options.currency)
+  const consignor = { name: '', ...readDetails(options), commission: readCommission(options, currency) }
   print(target, io, await apiOf(http).addConsignor({ body: consignor }), (one) =>
-    formatConsignors([one], options),
+    formatConsignors([one], currency),
   )
 }
 
 async function edit({ http, io, options, target }: Session, text: string): Promise<void> {
+  const currency = await readCurrency(target, options.currency)
   const before = await findConsignor(http, text)
   const changed = await apiOf(http).changeConsignor({
     id: before.id,
     body: {
       ...readDetails(options),
-      commission: readCommission(options, before.commission),
+      commission: readCommission(options, currency, before.commission),
       ...(options.reprice !== undefined && { repriceSaleId: readSaleId(options.reprice) }),
     },
   })
-  print(target, io, changed, (one) => formatConsignors([one], options))
+  print(target, io, changed, (one) => formatConsignors([one], currency))
 }
 
 async function list({ http, io, options, target }: Session): Promise<void> {
+  const currency = await readCurrency(target, options.currency)
   const { consignors } = await apiOf(http).listConsignors()
   if (target.isJson) for (const consignor of consignors) printJson(io, consignor)
-  else printLine(io, consignors.length === 0 ? 'no consignors yet' : formatConsignors(consignors, options))
+  else printLine(io, consignors.length === 0 ? 'no consignors yet' : formatConsignors(consignors, currency))
 }
 
 const right = (...titles: readonly string[]) => titles.map((title) => ({ title, isRight: true }))

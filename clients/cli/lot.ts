@@ -23,7 +23,7 @@ interface LotOptions extends TargetOptions, MultiplierOptions {
   readonly reason?: string
   readonly telephone?: true
   readonly belowReserve?: true
-  readonly unlessReconnecting?: true
+  readonly unlessReconnecting?: boolean
   readonly lower?: true
   readonly override?: true
 }
@@ -43,7 +43,11 @@ type BuildBody<Id extends keyof Api> = (
 const readPaddle = (text: string): number => readInteger('PADDLE', text, 1, 1_000_000)
 const unlessReconnecting = [
   '--unless-reconnecting',
-  'refuse while online bidders are reconnecting after a server has failed',
+  'refuse while online bidders are reconnecting after a failure; the default, except in a room-only section',
+] as const
+const whileReconnecting = [
+  '--no-unless-reconnecting',
+  'end the lot even while they are reconnecting',
 ] as const
 const belowReserve = ['--below-reserve', 'allow a price below the reserve; this is recorded'] as const
 
@@ -114,6 +118,7 @@ export function registerLotVerbs(program: Command, io: Io): Command {
   verb('sell <id> [paddle]', 'bring the hammer down; give the paddle if the leading bid has none')
     .option(...belowReserve)
     .option(...unlessReconnecting)
+    .option(...whileReconnecting)
     .action(
       act('hammerLot', ([paddle], _, { belowReserve, unlessReconnecting }) => ({
         ...(paddle !== undefined && { paddle: readPaddle(paddle) }),
@@ -123,6 +128,7 @@ export function registerLotVerbs(program: Command, io: Io): Command {
     )
   verb('pass <id>', 'end a lot unsold')
     .option(...unlessReconnecting)
+    .option(...whileReconnecting)
     .action(act('passLot', (_, __, { unlessReconnecting }) => ({ unlessReconnecting })))
   withTargetOptions(
     lot.command('say <id> <text>').description('send a message to everyone following the sale'),

@@ -15,6 +15,7 @@ import { acceptConditions } from '../core/live-sales.ts'
 import { formatAmount, formatBid } from './amounts.ts'
 import { paddleText, registerDepositVerbs } from './deposit.ts'
 import { usageFailure } from './failure.ts'
+import { houseCurrencyHelp, readCurrency } from './house-currency.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { registerLotVerbs, registerWrittenBids } from './lot.ts'
 import { registerResaleVerbs } from './resale.ts'
@@ -30,7 +31,7 @@ import { readAmount, readInteger, readSaleId } from './values.ts'
 
 interface CreateOptions extends TargetOptions, SaleOptions {
   readonly title: string
-  readonly currency: string
+  readonly currency?: string
   readonly draft?: true
 }
 
@@ -115,7 +116,7 @@ function registerCreate(sale: Command, io: Io): void {
         .description('create a sale to add lots to')
         .requiredOption('--title <text>', 'title shown to bidders')
         .option('--draft', 'keep the sale and its lots private until "martillo sale publish"')
-        .option('--currency <code>', 'ISO 4217 currency code, e.g. EUR', 'USD'),
+        .option('--currency <code>', `ISO 4217 currency code, e.g. EUR. ${houseCurrencyHelp}`),
     ),
   )
     .addHelpText(
@@ -124,7 +125,8 @@ function registerCreate(sale: Command, io: Io): void {
     )
     .action(async (options: CreateOptions) => {
       const target = new Target(options, io)
-      const { currency, draft, title } = options
+      const { draft, title } = options
+      const currency = await readCurrency(target, options.currency)
       const wanted = { title, currency, ...readSaleTerms(options, currency), ...(draft && { draft }) }
       const http = target.http(await target.requireManagingToken())
       printSale(target, io, await http.createSale({ ...wanted, ...(await readSaleTimes(http, options)) }))

@@ -37,7 +37,7 @@ const formatsText = Object.entries(auctionFormats)
 /** Adds every option except `--title`, which only a new auction requires. */
 export function withTermOptions(
   command: Command,
-  defaults: Pick<TermOptions, 'currency' | 'duration' | 'format' | 'opening'> = {},
+  defaults: Pick<TermOptions, 'duration' | 'format' | 'opening'> = {},
 ): Command {
   return withOwnTermOptions(
     command
@@ -47,7 +47,10 @@ export function withTermOptions(
         'how long bidding stays open, e.g. 90s, 10m, 1h30m, 7d',
         defaults.duration,
       )
-      .option('--currency <code>', 'ISO 4217 currency code, e.g. EUR', defaults.currency)
+      .option(
+        '--currency <code>',
+        "ISO 4217 currency code, e.g. EUR; a new auction has the house's by default",
+      )
       .option(
         '--opens-at <moment>',
         'opening time, e.g. +10m or 2026-11-20T18:00:00Z (include the time zone); a new auction opens now by default',

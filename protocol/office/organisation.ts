@@ -85,7 +85,9 @@ export const organisationChanges = {
   currency: z
     .union([z.literal(''), currency], { error: 'must be three capital letters (ISO 4217)' })
     .exactOptional()
-    .describe('Default currency of new sales. An empty string restores `MARTILLO_DEFAULT_CURRENCY`'),
+    .describe(
+      'Default currency of new sales and auctions. An empty string restores `MARTILLO_DEFAULT_CURRENCY`',
+    ),
 }
 
 /** Fields of GET /house; each is absent until it is set. */

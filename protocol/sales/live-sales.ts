@@ -27,7 +27,7 @@ const paddle = integer(1, Number.MAX_SAFE_INTEGER, '')
 const yesOrNo = z.boolean({ error: 'must be true or false' }).exactOptional()
 const belowReserve = yesOrNo.describe('Allows a price below the reserve. The sale is recorded as such')
 const unlessReconnecting = yesOrNo.describe(
-  'Refuses with `bidders_reconnecting` while online bidders are reconnecting after a server has failed',
+  'Refuses with `bidders_reconnecting` while online bidders are reconnecting after a failure. Default: true, except in a room-only section',
 )
 const reason = line(reasonLengthMax).exactOptional()
 const expect = expectedState.exactOptional()

@@ -59,8 +59,10 @@ export const saleBody = z.strictObject({
   selfPaddlesFrom: guestTerms.selfPaddlesFrom.exactOptional(),
   plausibleAmount: guestTerms.plausibleAmount.exactOptional(),
   refusesImplausibleBids: guestTerms.refusesImplausibleBids.exactOptional(),
-  collection: guestTerms.collection.exactOptional(),
-  showsCollection: z.boolean().exactOptional().describe('Pages show `collection` to every visitor'),
+  collection: guestTerms.collection
+    .exactOptional()
+    .describe("Where to collect. Without `showsCollection`, only for the sale's staff"),
+  showsCollection: z.boolean().exactOptional().describe('Every visitor may read `collection`'),
   cardFee: guestTerms.cardFee.exactOptional(),
   showsDonors: z.boolean().exactOptional().describe('GET /auctions/ID/donor names the donors of lots'),
   allowsLowerMaximum: z.boolean().exactOptional().describe('A leader may lower their maximum once'),

@@ -132,7 +132,9 @@ export const optionalTerms = {
   showsDonors: yesOrNo.describe(
     'Shows the name in the private field `donor` on the pages and table cards of lots',
   ),
-  showsCollection: yesOrNo.describe('Shows `collection` on the pages of the sale and its lots'),
+  showsCollection: yesOrNo.describe(
+    'Lets every visitor read `collection`. Otherwise only staff and winners get it',
+  ),
   place: line(titleLengthMax),
   description: paragraphs(1, saleDescriptionLengthMax).describe('Introduces the sale to bidders'),
   conditions: paragraphs(1, conditionsLengthMax).describe('The conditions of sale'),

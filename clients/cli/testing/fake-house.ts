@@ -326,6 +326,8 @@ export class FakeHouse {
           body: { events: page, next: `0-${next}`, isEnd: next === events.length, ...removed },
         }
       }
+      case 'GET /sign-in':
+        return { status: 200, body: { organisation: { timeZone: 'UTC', currency: 'USD' } } }
       case 'POST /buyers': {
         const { name, interests } = await this.#body('registerBuyer', request)
         this.#ids += 1

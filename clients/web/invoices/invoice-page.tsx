@@ -65,7 +65,6 @@ function OwnInvoice({ id }: { readonly id: string }): JSX.Element {
 }
 
 function Invoice({ invoice }: { readonly invoice: PayerInvoice }): JSX.Element {
-  const sale = useLive(async (http) => invoice.saleId && http.sale(invoice.saleId)).data
   if (invoice.receiptFor !== undefined)
     return (
       <>
@@ -87,7 +86,7 @@ function Invoice({ invoice }: { readonly invoice: PayerInvoice }): JSX.Element {
         <Balance {...invoice} />
         <CardNotice invoice={invoice} />
         {invoice.position.toAsk > 0 && invoice.card?.status !== 'pending' && <HowToPay invoice={invoice} />}
-        <Collection text={sale?.collection} lines={invoice.lines} />
+        <Collection text={invoice.collection} lines={invoice.lines} />
         {invoice.position.toRefund > 0 && (
           <p>{t`You have paid more than you owe. Ask the organiser for your refund.`}</p>
         )}

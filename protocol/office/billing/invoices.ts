@@ -278,6 +278,9 @@ export const invoiceBody = z.strictObject({
   receiptFor: subjectId
     .exactOptional()
     .describe("The reader's id, if they paid towards it but no longer share the bill. They owe none of it"),
+  collection: text
+    .exactOptional()
+    .describe('Only in GET /invoices/:id: where to collect, while something is left to collect'),
   payUrl: text
     .exactOptional()
     .describe('A page on which anybody who has this address can pay the balance by card'),

@@ -11,6 +11,7 @@ import { lotOfId } from '../../../protocol/sales/lots.ts'
 import type { AuctionView, Cluster, Command, Expected, SaleView } from '../../../state-cluster/engine.ts'
 import { reads, termsFault } from '../../../state-cluster/engine.ts'
 import { missingAnswer, missingAuction } from '../access/missing-auction.ts'
+import { firstGroup } from '../access/revoked.ts'
 import { findPreview, pickStaffRole, readChanged } from '../access/sale-access.ts'
 import { hasRole } from '../auth/auth.ts'
 import { subjectOf } from '../auth/caller.ts'
@@ -137,6 +138,18 @@ export function auctionHandlers(context: AuctionContext) {
   } satisfies Partial<Handlers>
 }
 
+/** The currency that the house has chosen, and otherwise that of the settings. */
+export async function readDefaultCurrency({
+  cluster,
+  config,
+}: {
+  readonly cluster: Cluster
+  readonly config: Pick<ServerConfig, 'defaultCurrency'>
+}): Promise<string> {
+  const { settings } = await cluster.read(reads.house, { groupId: firstGroup(cluster) })
+  return settings.currency ?? config.defaultCurrency
+}
+
 export async function createAuction(
   context: AuctionContext,
   call: Call,
@@ -146,7 +159,7 @@ export async function createAuction(
 ): Promise<HttpAnswer> {
   const { config, cluster } = context
   const subject = subjectOf(identityOf(call))
-  const terms = buildTerms(body, config.defaultCurrency)
+  const terms = buildTerms(body, body.currency ?? (await readDefaultCurrency(context)))
   // Reject invalid terms before they reach the log. The state machine would reject them in any state.
   const fault = termsFault(terms)
   if (fault !== undefined) return problemAnswer('terms_invalid', { detail: fault })
@@ -261,19 +274,26 @@ async function change(
   return jsonAnswer(200, wireView(await viewOf(call.cluster, auctionId)))
 }
 
-/** Lets a desk warn its clerk before a lot ends without the online bidders, even if the desk's own server has failed. */
+/** Keeps a lot from ending without its online bidders, even if the caller's own server has failed. */
 async function refuseWhileReconnecting(
   { cluster, params }: Call,
   { unlessReconnecting }: Pick<HttpBodyOf<'passLot'>, 'unlessReconnecting'>,
 ): Promise<HttpAnswer | undefined> {
-  if (!unlessReconnecting) return undefined
+  if (unlessReconnecting === false) return undefined
   const auctionId = params['id'] as AuctionId
   if ((await readRecovery(cluster, auctionId)) === null) return undefined
 
   // The retry of a request that has ended the lot must get its first response.
   const auction = await cluster.read(reads.auction, { auctionId })
   if (auction?.status !== 'open' && auction?.status !== 'paused') return undefined
+  if (unlessReconnecting === undefined && (await isRoomOnly(cluster, auction))) return undefined
   return problemAnswer('bidders_reconnecting')
+}
+
+async function isRoomOnly(cluster: Cluster, { id, section }: AuctionView): Promise<boolean> {
+  const saleId = lotOfId(id)?.saleId
+  const sale = saleId && (await cluster.read(reads.sale, { saleId }))
+  return sale?.terms.sections?.find((one) => one.id === section)?.roomOnly === true
 }
 
 async function viewOf(cluster: Cluster, auctionId: AuctionId): Promise<AuctionView> {

@@ -26,7 +26,13 @@ import { listUnreached, readPayers } from '../mail/reach.ts'
 import { addOtherDebts } from './customers/debtors.ts'
 import { missingBookAnswer, proposeToBook, readBookIdsOf } from './find-book.ts'
 import { onInvoice, readChanged, readRecordId, refusalAnswer } from './invoice-commands.ts'
-import { findInvoice, readInvoices, readPaidForOthers, readRecipients } from './invoice-reader.ts'
+import {
+  findInvoice,
+  readCollection,
+  readInvoices,
+  readPaidForOthers,
+  readRecipients,
+} from './invoice-reader.ts'
 import { issueIfStandalone, issueInvoices, keepRecipientsMs, readParties } from './issue-invoices.ts'
 import { staffBookFor } from './item-cashiers.ts'
 import { mailInvoices } from './mail-invoices.ts'
@@ -53,7 +59,8 @@ export function invoiceHandlers(context: InvoiceContext) {
     listBuyerInvoices: (call, _, person) => listOfBuyer(context, call, person),
     async getInvoice(call, _, { book, invoice }) {
       const [found = invoice] = await addOtherDebts(call, book, [invoice], { withOwnWriteOffs: true })
-      return jsonAnswer(200, found)
+      const collection = await readCollection(call.cluster, invoice)
+      return jsonAnswer(200, { ...found, ...(collection !== undefined && { collection }) })
     },
     ...paymentHandlers(context),
     reissueInvoice: (call, body, found) => reissueInvoice(context, call, body, found),

@@ -101,7 +101,7 @@ export async function readBill({
     hasUninvoiced: sumUninvoiced(account) > 0,
     card: isPending ? 'pending' : takesCard ? 'offered' : 'off',
     ...(feeCover > 0 && { feeCover }),
-    ...(collection !== undefined && { collection }),
+    ...(collection !== undefined && lines.some(awaitsCollection) && { collection }),
     ...(paymentInstructions !== undefined && { paymentInstructions }),
   }
 

@@ -88,7 +88,7 @@ test('LIVE1 terms that do not fit are refused with their cause', async () => {
     expect((await post('/sales', seller, { title: 'Clocks', ...terms })).body['detail']).toContain(field)
 })
 
-test('FAIR9 while online bidders are reconnecting, a hammer that asks for it is refused, and a plain one sells', async () => {
+test('FAIR9 while online bidders are reconnecting, a hammer is refused unless it overrides that, or the lot is for the room only', async () => {
   const { clerk, lot, sale } = await newSale({ mode: 'live' })
   await post(`${lot}/open`, clerk)
   await post(`${lot}/floor-bid`, clerk, { amount: 100_000, paddle: 214 })
@@ -101,10 +101,20 @@ test('FAIR9 while online bidders are reconnecting, a hammer that asks for it is 
   await house.cluster.propose(groupId, { type: 'release_server', serverId, epoch: restarted.epoch })
 
   for (const act of ['hammer', 'pass'])
-    expect(await post(`${lot}/${act}`, clerk, { unlessReconnecting: true })).toMatchObject({
-      status: 409,
-      body: { code: 'bidders_reconnecting' },
-    })
+    for (const body of [{}, { unlessReconnecting: true }])
+      expect(await post(`${lot}/${act}`, clerk, body)).toMatchObject({
+        status: 409,
+        body: { code: 'bidders_reconnecting' },
+      })
   expect((await get(`${sale}/lots`)).body['lots']).toMatchObject([{ status: 'open' }])
-  expect((await post(`${lot}/hammer`, clerk)).body).toMatchObject({ status: 'sold' })
+  const hammer = await post(`${lot}/hammer`, clerk, { unlessReconnecting: false })
+  expect(hammer.body).toMatchObject({ status: 'sold' })
+
+  const sections = [{ id: 'room', title: 'In the room', mode: 'live', roomOnly: true }]
+  const gala = (await post('/sales', seller, { title: 'Gala', sections })).body['id']
+  const vase = { lot: '1', title: 'Vase', openingBid: 100, section: 'room' }
+  const inRoom = `/auctions/${(await post(`/sales/${gala}/lots`, seller, vase)).body['id']}`
+  await post(`${inRoom}/open`, seller)
+  expect((await post(`${inRoom}/pass`, seller, { unlessReconnecting: true })).status).toBe(409)
+  expect((await post(`${inRoom}/pass`, seller)).body).toMatchObject({ status: 'passed' })
 })

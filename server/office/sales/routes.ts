@@ -24,6 +24,7 @@ import {
   saleFault,
 } from '../../../state-cluster/index.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
+import { readDefaultCurrency } from '../../engine/auctions/routes.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 import { wireView } from '../../engine/frames/frames.ts'
@@ -108,10 +109,7 @@ async function createSale(
   const subject = subjectOf(identityOf(call))
   const saleId = saleIdOf(subject, call.requestId)
   const { auctioneers, draft, needsApproval, title, ...others } = body
-  const currency =
-    others.currency ??
-    (await cluster.read(reads.house, { groupId: firstGroup(cluster) })).settings.currency ??
-    config.defaultCurrency
+  const currency = others.currency ?? (await readDefaultCurrency({ cluster, config }))
   const defaults = { title, currency, charges: noCharges, needsApproval, auctioneers }
   const terms = patchSale(defaults, buildSalePatch({ ...inferMode(others), ...others }))
   const fault = saleFault(terms) ?? findTimeZoneFault(others)

@@ -1,5 +1,6 @@
 /** Converts between HTTP bodies and the state machine's sales and paddles. Names are added separately (people/contacts.ts). */
 
+import { pick } from 'es-toolkit'
 import { postponedChoiceMs } from '../../../protocol/auctions/recovery.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
@@ -74,14 +75,47 @@ export async function addCards<Paddle extends PaddleBody>(
   })
 }
 
-/** Only the staff learn who the auctioneers are. */
+/** The terms that anybody may read as they are stored. A new term stays private until it is listed here. */
+const publicTerms = [
+  'title',
+  'place',
+  'description',
+  'conditions',
+  'coverPicture',
+  'videoUrl',
+  'timeZone',
+  'currency',
+  'charges',
+  'cardFee',
+  'mode',
+  'increments',
+  'softClose',
+  'closesEveryMs',
+  'extendsAlone',
+  'needsApproval',
+  'requiresCard',
+  'limit',
+  'deposit',
+  'selfPaddlesFrom',
+  'plausibleAmount',
+  'refusesImplausibleBids',
+  'allowsLowerMaximum',
+  'consignorsMayBid',
+  'showsAdvanceBids',
+  'showsCollection',
+  'showsDonors',
+] as const
+
+/** Only the staff learn who the auctioneers are, and where to collect unless the sale shows that. */
 export function saleBody(sale: SaleView, reader?: Principal): SaleBody {
   const { conditionsVersion = 1, id, lots, paddles, sellerId, stage, unpublishedLots, version = 1 } = sale
-  const { auctioneers, closesAtMs, opensAtMs, sections, staff: _, ...terms } = sale.terms
+  const { auctioneers, closesAtMs, collection, opensAtMs, sections, showsCollection } = sale.terms
+  const isReaderStaff = isStaff(reader, sale)
   return {
     id,
     sellerId,
-    ...terms,
+    ...pick(sale.terms, publicTerms),
+    ...(collection !== undefined && (showsCollection || isReaderStaff) && { collection }),
     ...(sections && { sections: sections.map(sectionBody) }),
     ...(opensAtMs !== undefined && { opensAt: opensAtMs }),
     ...(closesAtMs !== undefined && { closesAt: closesAtMs }),
@@ -93,7 +127,7 @@ export function saleBody(sale: SaleView, reader?: Principal): SaleBody {
     ...(isPractice(id) && { practice: true }),
     ...(sale.isHidden && { hidden: true }),
     ...(unpublishedLots !== undefined && { unpublishedLots }),
-    ...(isStaff(reader, sale) && { auctioneers, permissions: listPermissions(reader, sale) }),
+    ...(isReaderStaff && { auctioneers, permissions: listPermissions(reader, sale) }),
     draft: stage === 'draft',
     version,
     conditionsVersion,

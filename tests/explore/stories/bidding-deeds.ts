@@ -32,8 +32,9 @@ async function endLot(stage: Stage, lot: Json, isReserveMet = true): Promise<voi
   const { id, live } = lot
   if (live) await callLot(stage, lot)
   if (!live) await stage.act('olga', 'closeAuction', `/auctions/${id}/close`, {})
-  else if (isReserveMet) await stage.act('olga', 'hammerLot', `/auctions/${id}/hammer`, {})
-  else await stage.act('olga', 'passLot', `/auctions/${id}/pass`, {})
+  else if (isReserveMet)
+    await stage.act('olga', 'hammerLot', `/auctions/${id}/hammer`, { unlessReconnecting: false })
+  else await stage.act('olga', 'passLot', `/auctions/${id}/pass`, { unlessReconnecting: false })
 }
 
 async function takeOneUnitOff(stage: Stage, { id }: Json): Promise<void> {

@@ -6,6 +6,7 @@ import type { Commission, ConsignorBody } from '../../../../protocol/office/bill
 import { apiOf } from '../../../core/api/index.ts'
 import { maySell } from '../../base/identity.ts'
 import { plainAmount } from '../../base/money-text.ts'
+import { organisation } from '../../base/organisation.ts'
 import { locale, t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Button } from '../../base/ui/button.tsx'
@@ -46,7 +47,8 @@ export function ConsignorsPage(): JSX.Element {
   const app = useApp()
   const chosenCurrency = useSignal('')
   const list = useLive(async (http) => {
-    if (chosenCurrency.value === '') chosenCurrency.value = (await loadHeldSales(http))[0]?.currency ?? 'USD'
+    if (chosenCurrency.value === '')
+      chosenCurrency.value = (await loadHeldSales(http))[0]?.currency ?? organisation.value?.currency ?? 'USD'
     return (await apiOf(http).listConsignors()).consignors
   })
   const mayEdit = useMay()('consignors.edit')

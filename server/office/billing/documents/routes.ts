@@ -17,6 +17,7 @@ import { type PayerInvoice, toPayerView } from '../../../../protocol/office/bill
 import { findMailObstacle } from '../../../../protocol/office/mail-kinds.ts'
 import { type BillingBookView, bookIdOfRecord, type Cluster, reads } from '../../../../state-cluster/index.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
+import { readDefaultCurrency } from '../../../engine/auctions/routes.ts'
 import { subjectOf } from '../../../engine/auth/caller.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
@@ -143,7 +144,10 @@ export function documentHandlers(context: DocumentContext) {
     getCustomerStatement: limited((call: PrintCall) =>
       withCustomer(call, async (customer) => {
         const entries = await readHistory(call.cluster, customer)
-        const about = { currency: context.config.defaultCurrency, bidderId: customer.personId }
+        const about = {
+          currency: await readDefaultCurrency({ ...context, cluster: call.cluster }),
+          bidderId: customer.personId,
+        }
         return respond(context, call, about, (paper) => composeAccount(paper, customer, toPayerView(entries)))
       }),
     ),
