@@ -123,10 +123,7 @@ export type HouseBody = z.infer<typeof houseBody>
 export const auctionsBody = z.strictObject({
   auctions: list(auctionView),
   next: nextPage,
-  status: z
-    .enum(['ended', 'won'])
-    .exactOptional()
-    .describe('`GET /bids` repeats its `status`, which servers up to release 0.9.0 ignore'),
+  status: z.enum(['ended', 'won']).exactOptional().describe('`GET /bids` repeats its `status`'),
   tags: list(z.strictObject({ name: z.string(), count }))
     .exactOptional()
     .describe('With `tags=true`: up to 50 tags, the most used first'),

@@ -64,7 +64,7 @@ export const buyerExportBody = z.strictObject({
     "One entry per auction. Each single bid is in the person's account stream",
   ),
   purchases: list(z.union([purchaseRecord, purchaseBody.extend({ saleId, currency: z.string() })])).describe(
-    'Live and void. The shorter form is used until the feature `invoices` is on',
+    'Live and void. The shorter form is used while the purchases of old data are still being derived',
   ),
   offers: list(purchaseOfferBody).exactOptional().describe('The offers of lots that the person has received'),
   pledges: list(pledgeBody).exactOptional().describe('Donations, and orders of fixed-price items'),
