@@ -83,6 +83,17 @@ export const standingScenarios: readonly Scenario[] = [
     },
   },
   {
+    title: 'CLIENT51 a view is not current while a slow read of the standing stops its events',
+    async play(house, driver) {
+      const line = await watchAs(house, driver, { status: 'none' })
+      line.send({ type: 'refresh', auctionId, seq: 2 })
+      sendBid(line, 2, 'bidder-2')
+      await driver.hear('current', { isCurrent: false })
+      await resume(line, 2, winning)
+      await driver.hear('current', { isCurrent: true })
+    },
+  },
+  {
     title: 'CLIENT51 without `refresh`, a bid that may be the reader’s own is read too',
     async play(house, driver) {
       const line = await watchAs(house, driver, { status: 'outbid', maxBid: 80 }, false)

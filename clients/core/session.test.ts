@@ -325,7 +325,7 @@ describe('connecting', () => {
     clock.advance(999)
     expect(transport.last.closedByClient).toBeUndefined()
     clock.advance(1)
-    expect(transport.last.closedByClient).toEqual({ code: 1000, reason: 'drain' })
+    expect(transport.last.closedByClient).toEqual({ code: 4000, reason: 'drain' })
     expect(states.at(-1)).toMatchObject({ name: 'reconnecting', reason: 'drain' })
   })
 

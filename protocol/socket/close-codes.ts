@@ -23,6 +23,12 @@ export const closeCodes = {
   4429: { reason: 'rate', retry: 'later' },
 } as const satisfies Readonly<Record<number, CloseMeaning>>
 
+/**
+ * A client sends this code when it gives up a socket but still wants a connection. Lots can then wait for its bidder, but not
+ * for one who leaves on purpose, with 1000 or without a code.
+ */
+export const abandonedCode = 4000
+
 export type CloseCode = keyof typeof closeCodes
 
 /** For the reference. It is a table of its own, so that client bundles omit it. */

@@ -8,7 +8,7 @@
 
 import type { Metrics } from '../../lib/runtime/metrics.ts'
 import { rejections } from '../../protocol/rejection-codes.ts'
-import { closeCodes } from '../../protocol/socket/close-codes.ts'
+import { abandonedCode, closeCodes } from '../../protocol/socket/close-codes.ts'
 import { frameErrors } from '../../protocol/socket/frame-errors.ts'
 
 export type ServerMetrics = ReturnType<typeof serverMetrics>
@@ -90,7 +90,7 @@ export function serverMetrics(
     closes: metrics.counter({
       name: 'martillo_server_closes_total',
       help: 'WebSockets closed, by close code',
-      labels: { code: [...Object.keys(closeCodes), '1000', '1005', '1006'] },
+      labels: { code: [...Object.keys(closeCodes), '1000', '1005', '1006', String(abandonedCode)] },
     }),
     authorityFailures: metrics.counter({
       name: 'martillo_server_authority_failures_total',

@@ -18,7 +18,7 @@ import type { ServerFrame, ServerFrameOf } from '../../../protocol/socket/server
 import type { SessionEvents, SessionOptions, SessionReason, SessionState } from '../session-types.ts'
 import { Addresses } from './addresses.ts'
 import { Backoff, defaultBackoff, urgentStepMsMax } from './backoff.ts'
-import { Dialer, type Line } from './dialer.ts'
+import { closeLine, Dialer, type Line } from './dialer.ts'
 import { Heartbeat } from './heartbeat.ts'
 import type { PendingRequests } from './pending-requests.ts'
 import { SpareConnection } from './spare-connection.ts'
@@ -308,7 +308,7 @@ export class Connection {
     this.#line = undefined
     this.#abandon(reason)
     if (this.#owner.bids.hasBids) this.#spare.keepFormer(former)
-    else former.socket.close(1000, reason)
+    else closeLine(former, reason)
 
     this.#line = line
     this.#enter({ name: 'reconnecting', reason, retryInMs: 0 })
@@ -337,7 +337,7 @@ export class Connection {
     this.#isSilent = false
     this.isCutOff = false
     this.#spare.close()
-    line?.socket.close(1000, reason)
+    if (line !== undefined) closeLine(line, reason)
   }
 
   #reconnectNow(): void {

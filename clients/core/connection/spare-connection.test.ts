@@ -108,7 +108,7 @@ describe('CLIENT47 a bid without a response', () => {
 
     acceptBid(spare)
     expect(await outcome).toMatchObject({ type: 'bid_accepted' })
-    expect([own.closedByClient?.code, spare.closedByClient]).toEqual([1000, undefined])
+    expect([own.closedByClient?.code, spare.closedByClient]).toEqual([4000, undefined])
   })
 
   it('is still answered by a server that was only slow, which keeps the watches', async () => {

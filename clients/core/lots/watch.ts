@@ -5,7 +5,7 @@
  * a `resync` or a reconnect, the session subscribes again from the last event. If the server cannot resume
  * from there, it sends a new snapshot. A snapshot from another timeline (after a restore) replaces the view,
  * whatever its `seq`. Every view has the reader's standing, which `own-standing.ts` keeps. To read that again, the session
- * subscribes quietly: the view stays current meanwhile, and listeners hear only of a difference.
+ * subscribes quietly: listeners hear only of a difference, and the view stays current unless the response is late.
  *
  *   asking ──subscribed──▶ live ──gap, resync──▶ asking          (a new socket: asking)
  *          ──resumed────▶
@@ -96,6 +96,8 @@ export class Watch {
   #isAsking = true
   /** Whether the `subscribe` in flight serves only to read the standing. */
   #isQuiet = false
+  /** Whether that `subscribe` has stopped the events for too long. */
+  #isLate = false
   #isSnapshotDue = false
   /** Whether an event has left out a change of the view, which the next quiet `subscribe` must read. */
   #isViewInDoubt = false
@@ -185,7 +187,7 @@ export class Watch {
   }
 
   get isCurrent(): boolean {
-    const isAnswered = !this.#isAsking || (this.#isQuiet && !this.hasGap)
+    const isAnswered = !this.#isAsking || (this.#isQuiet && !this.hasGap && !this.#isLate)
     const reached = this.#last?.seq ?? -1
     return this.#isLive && isAnswered && this.unconfirmedCount === 0 && reached >= this.#dueSeq
   }
@@ -195,7 +197,14 @@ export class Watch {
     this.hasGap = false
     this.#isAsking = true
     this.#isQuiet = isQuiet
+    this.#isLate = false
     this.#own.needsRead = false
+    this.#judge()
+  }
+
+  /** Call when a quiet `subscribe` has waited too long. The server sends no events until it responds. */
+  noteLate(): void {
+    this.#isLate = true
     this.#judge()
   }
 
@@ -264,7 +273,7 @@ export class Watch {
   /** The server is about to replay the missed events. They go up to at least `youSeq`. */
   resumed({ seq, you, youSeq = seq }: Pick<ServerFrameOf<'resumed'>, 'seq' | 'you' | 'youSeq'>): void {
     const view = this.#view
-    if (!this.#isQuiet) this.#dueSeq = youSeq
+    if (!this.#isQuiet || this.#isLate) this.#dueSeq = youSeq
     this.#isAsking = false
     this.#isQuiet = false
     this.#isSnapshotDue = false

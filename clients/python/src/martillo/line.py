@@ -17,6 +17,10 @@ SUBPROTOCOL = "martillo.v1.json"
 MESSAGE_BYTES_MAX = 16 * 1024 * 1024
 BROKEN = ("connection_lost", "soon")
 
+# The close codes of a client that leaves on purpose, and of one that gives up a socket but still wants a connection.
+DONE = 1000
+ABANDONED = 4000
+
 
 class Line:
     """Starts to connect immediately. No callback is called after `close`.
@@ -41,12 +45,14 @@ class Line:
         self._on_lost = on_lost
         self._outbox: asyncio.Queue[Frame] = asyncio.Queue()
         self._is_closed = False
+        self._close_code = DONE
         self.task = asyncio.create_task(self._run(token))
 
     def send(self, frame: Frame) -> None:
         self._outbox.put_nowait(frame)
 
-    def close(self) -> None:
+    def close(self, code: int = DONE) -> None:
+        self._close_code = code
         # A task that cancelled itself would interrupt its own closing handshake.
         if not self._is_closed and asyncio.current_task() is not self.task:
             self.task.cancel()
@@ -78,7 +84,7 @@ class Line:
         finally:
             self._is_closed = True
             writer.cancel()
-            await socket.close()
+            await socket.close(self._close_code)
 
     async def _read(self, socket: Any) -> None:
         if socket.subprotocol != SUBPROTOCOL and not self._is_closed:

@@ -24,7 +24,7 @@ from .addresses import Addresses
 from .bids import ClientError, PendingBids
 from .callbacks import Callbacks
 from .codes import PRIVATE_EVENTS, PUBLIC_EVENTS, RETRIED_ERRORS
-from .line import Line
+from .line import ABANDONED, DONE, Line
 from .spare import Spare
 from .standing import find_standing, has_stake
 from .timing import TOP_S, URGENT_STEP_S_MAX, Backoff, HouseClock, monotonic_ms
@@ -48,6 +48,8 @@ REPEAT_S = 0.5
 CONFIRM_S_MAX = 4.0
 # The base delay before a standing in doubt is read again. A private event or a bid's response usually settles it first.
 REFRESH_S = 0.15
+# A view counts as current for this long while a quiet `subscribe` has stopped its events.
+QUIET_S_MAX = 1.0
 # The base time between two reads of a hidden bid.
 HIDDEN_BID_S = 30.0
 # How often the session checks its server. The next three limits count these intervals.
@@ -419,14 +421,14 @@ class Session:
         timer = asyncio.get_running_loop().call_later(max(0.0, delay_s), run)
         self._timers.add(timer)
 
-    def _abandon(self) -> None:
+    def _abandon(self, code: int = ABANDONED) -> None:
         for timer in self._timers:
             timer.cancel()
         self._timers.clear()
         self._is_waiting = self._is_early = False
         self._spare.close()
         if self._line is not None:
-            self._line.close()
+            self._line.close(code)
         self._line = None
         self._is_silent = self._is_cut_off = False
         self._probe = None
@@ -441,7 +443,7 @@ class Session:
     def _end(self, reason: str) -> None:
         if self._fetching is not None:
             self._fetching.cancel()
-        self._abandon()
+        self._abandon(DONE if reason == "owner" else ABANDONED)
         for watch in self._watches.values():
             watch.end()
         self._watches.clear()
@@ -662,6 +664,13 @@ class Session:
             frame["acceptsBursts"] = True
         if self._send(frame if watch.since is None else {**frame, "since": watch.since}):
             self._asked[frame_id] = watch
+
+        def check() -> None:
+            if frame_id in self._asked:
+                watch.note_late()
+
+        if is_quiet:
+            self._later(QUIET_S_MAX, check)
 
     # Time and liveness.
 

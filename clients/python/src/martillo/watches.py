@@ -202,7 +202,8 @@ class Watch:
 class Subscription:
     """The state of one auction, which all its watches share.
 
-    To read the standing again, the session subscribes quietly: the view stays current, and only a difference is told.
+    To read the standing again, the session subscribes quietly: only a difference is told, and the view stays current
+    unless the response is late.
     """
 
     def __init__(self, auction_id: str) -> None:
@@ -214,6 +215,7 @@ class Subscription:
         # How many snapshots in a row no leader has confirmed.
         self.unconfirmed_count = 0
         self._is_quiet = False
+        self._is_late = False
         self._has_gap = False
         self._is_view_in_doubt = False
         self._is_live = False
@@ -250,7 +252,12 @@ class Subscription:
     def asked(self, is_quiet: bool = False) -> None:
         """Call when a `subscribe` is sent, or has to be sent on the next socket."""
         self.is_asking, self._is_quiet = True, is_quiet
-        self._has_gap = self.own.needs_read = False
+        self._is_late = self._has_gap = self.own.needs_read = False
+        self._judge()
+
+    def note_late(self) -> None:
+        """Call when a quiet `subscribe` has waited too long. The server sends no events until it responds."""
+        self._is_late = True
         self._judge()
 
     def set_live(self, is_live: bool) -> None:
@@ -261,7 +268,7 @@ class Subscription:
         # Before the first view there is nothing that could be out of date.
         if self._last is None:
             return
-        is_answered = not self.is_asking or (self._is_quiet and not self._has_gap)
+        is_answered = not self.is_asking or (self._is_quiet and not self._has_gap and not self._is_late)
         is_complete = is_answered and self._last["seq"] >= self._due_seq
         for watch in list(self.watches):
             watch.set_current(self._is_live and is_complete and self.unconfirmed_count == 0)
@@ -292,7 +299,7 @@ class Subscription:
 
     def resumed(self, frame: Frame) -> None:
         seq = int(frame.get("youSeq", frame["seq"]))
-        if not self._is_quiet:
+        if not self._is_quiet or self._is_late:
             self._due_seq = seq
         self.is_asking = self._is_quiet = self._is_snapshot_due = False
         if self.auction is not None:
