@@ -86,8 +86,7 @@ export async function playDemo(options: TargetOptions & Partial<DemoOptions>, io
   const houseFor = (token: string): HouseHttp => target.http(token, { unreachableRepeatsMax })
   const token = await target.requireManagingToken()
   // This first request is not retried, so that an unreachable server is reported immediately.
-  const { features, settings } = await target.http(token).house()
-  const hasKinds = features.includes('sale_day')
+  const { settings } = await target.http(token).house()
   const operator = houseFor(token)
   const isDemoHouse = (await operator.signInMethods()).demo === true
   if (!isDemoHouse) await warnOfRealHouse(operator, target.url, io)
@@ -104,7 +103,7 @@ export async function playDemo(options: TargetOptions & Partial<DemoOptions>, io
     },
   }
   async function open(kind: SaleKind): Promise<SaleBody> {
-    const sale = await openSale(demo, kind, { features, lotCount })
+    const sale = await openSale(demo, kind, lotCount)
     const url = `${target.url}/#/sale/${sale.id}`
     if (target.isJson) printJson(io, { event: 'sale', saleId: sale.id, kind, lots: sale.lots, url })
     else printLine(io, `${hints[kind]}\n  ${url}`)
@@ -117,11 +116,11 @@ export async function playDemo(options: TargetOptions & Partial<DemoOptions>, io
     }
   }
   try {
-    if (hasKinds && isDemoHouse && settings.organisationName === undefined)
+    if (isDemoHouse && settings.organisationName === undefined)
       await operator.configureHouse({ organisationName: 'Harbour Auctions (demo)', currency: demoCurrency })
     await openMarket(operator, String(seed))
     const opened: (readonly [SaleKind, SaleBody])[] = []
-    for (const kind of hasKinds ? saleKinds : saleKinds.slice(0, 1)) opened.push([kind, await open(kind)])
+    for (const kind of saleKinds) opened.push([kind, await open(kind)])
     await Promise.all([
       ...opened.map(([kind, sale]) => holdSales(kind, sale)),
       trade(demo),

@@ -18,13 +18,7 @@ import { cents, type Demo } from './bidders.ts'
 import { prizes } from './prizes.ts'
 import { type Thing, things } from './things.ts'
 
-/** Only `timed` works without the feature `sale_day`. */
 export const saleKinds: readonly SaleKind[] = ['timed', 'silent', 'live']
-
-interface Plan {
-  readonly lotCount: number
-  readonly features: readonly string[]
-}
 
 /** The first timed lot closes after this many intervals. */
 const firstTurn = 6
@@ -104,29 +98,18 @@ async function findUnfinished(seller: HouseHttp): Promise<SaleBody | undefined> 
   return undefined
 }
 
-export async function openSale(
-  { as, everyMs }: Demo,
-  kind: SaleKind,
-  { features, lotCount }: Plan,
-): Promise<SaleBody> {
+export async function openSale({ as, everyMs }: Demo, kind: SaleKind, lotCount: number): Promise<SaleBody> {
   const seller = await as(demoSellerId, ['operator', 'seller'])
   const unfinished = isCalledKind(kind) ? await findUnfinished(seller) : undefined
   if (unfinished !== undefined) return unfinished
 
-  const hasFeature = (name: string): boolean => features.includes(name)
-  const hasKinds = hasFeature('sale_day')
   const { isFundraiser } = findKindTraits(kind)
   const stock = stocks[kind]
-  const { description: _, increments: __, ...plain } = terms[kind]
   const { id } = await seller.createSale({
-    ...(hasKinds
-      ? {
-          ...findSaleDefaults(kind, { isAuctionHouse: !isFundraiser }),
-          ...terms[kind],
-          ...setPace(kind, everyMs),
-          coverPicture: imageOf(`cover-${kind}`, 820),
-        }
-      : { ...plain, closesEveryMs: everyMs }),
+    ...findSaleDefaults(kind, { isAuctionHouse: !isFundraiser }),
+    ...terms[kind],
+    ...setPace(kind, everyMs),
+    coverPicture: imageOf(`cover-${kind}`, 820),
     currency: demoCurrency,
   })
   for (const [at, { description, high, low, picture, tags, title }] of stock.things
@@ -137,7 +120,6 @@ export async function openSale(
       title,
       tags: [...tags],
       openingBid: roundOpening(low * stock.openingShare) * cents,
-      ...(!hasKinds && { durationMs: (firstTurn + at) * everyMs }),
       item: {
         description,
         estimate: { low: low * cents, high: high * cents },
