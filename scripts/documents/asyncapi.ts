@@ -62,7 +62,7 @@ export function asyncApi(openness: Openness = 'open'): Json {
       title: 'Martillo',
       version: '',
       description:
-        'WebSocket interface of a Martillo auction house. Amounts are integers in the minor unit of the currency, times are epoch milliseconds. Version 1 only grows: ignore fields, frames and codes that you do not know.',
+        'WebSocket interface of a Martillo auction house. Amounts are integers in the minor unit of the currency, times are epoch milliseconds. Any release may add to it, so ignore fields, frames and codes that you do not know.',
       license: { name: 'Apache-2.0' },
     },
     defaultContentType: 'application/json',

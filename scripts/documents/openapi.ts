@@ -105,7 +105,7 @@ const refTo = (name: string): Json => ({ $ref: `#/components/schemas/${name}` })
 const text = `HTTP interface of a Martillo auction house. Amounts are integers in the minor unit of the currency, times are epoch
 milliseconds. The frames of its WebSocket are in [asyncapi.json](asyncapi.json).
 
-Version 1 only grows: ignore fields, codes and kinds that you do not know. The server does the same with a write,
+Any release may add to the API, so ignore fields, codes and kinds that you do not know. The server does the same with a write,
 and names the fields in \`ignoredFields\` and in the header \`Ignored-Fields\`. Every error is a problem (RFC 9457) with a stable
 \`code\`.`
 
