@@ -77,7 +77,7 @@ const measure = (page: Page) =>
 test.runIf(here).each(Object.entries(screens))(
   'LIVE15 LIVE16 a bidder on a %s sees the bids arrive and their own lot come closer',
   async (name, viewport) => {
-    const { id, lot } = await createSale('The Weller estate')
+    const { id, lot } = await createSale('The Weller estate', { opensAt: Date.now() + 600_000 })
     await ada.http.placeBid({ auctionId: lot(5), amount: 40_000 })
     await ada.http.setWatching(ada.id, lot(28), true)
     await direct(lot(1), 'written-bid', { paddle: 2, amount: 15_000 })
@@ -175,7 +175,7 @@ test.runIf(here)('LIVE16 an outbid card names its sale only on the page of anoth
 test.runIf(here)('WHOLE6 a sale that is called off before it has lots says so', async () => {
   const { id } = await operator.send<{ id: SaleId }>('POST', '/sales', { title: 'Gala', mode: 'live' })
   const page = await open(ada.token, `sale/${id}`, { viewport: screens.phone, locale: 'en-US' })
-  await waitForText(page, 'There are no lots yet.')
+  await waitForText(page, 'The catalogue is coming')
   await operator.send('POST', `/sales/${id}/close`, { withdraw: true })
   await waitForText(page, 'The sale is called off.')
 })

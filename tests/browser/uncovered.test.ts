@@ -35,6 +35,7 @@ async function arrangeSales() {
   }
   const [timed, timedLot] = await createSale({ closesAt: Date.now() + 3_600_000 })
   const [live, liveLot] = await createSale({ mode: 'live' })
+  const [ahead] = await createSale({ mode: 'live', opensAt: Date.now() + 86_400_000 })
   await operator.send('POST', `/auctions/${liveLot}/open`, {})
   await operator.send('POST', `/sales/${timed}/announce`, { text: 'Dinner is served' })
 
@@ -47,7 +48,7 @@ async function arrangeSales() {
   }
   const ada = await bid('Ada', 2_000)
   await bid('Ben', 9_000)
-  return { ada, live, timed, timedLot }
+  return { ada, ahead, live, timed, timedLot }
 }
 
 /**
@@ -111,7 +112,7 @@ describe.runIf(here).each([
   }
 
   test('TAP16 no fixed element hides a control', async () => {
-    const { ada, live, timed, timedLot } = await arrangeSales()
+    const { ada, ahead, live, timed, timedLot } = await arrangeSales()
     const options = { viewport, locale: 'en-US' }
 
     const bidder = await open(ada, `sale/${live}`, options)
@@ -129,6 +130,7 @@ describe.runIf(here).each([
     await waitForText(bidder, 'Dinner is served')
     const bidderPages = {
       sale: `sale/${timed}`,
+      ahead: `sale/${ahead}`,
       lot: `auction/${timedLot}`,
       bids: 'bids',
       home: '',

@@ -121,6 +121,18 @@ async function catalogueViews(seller: HouseHttp, published: SaleId): Promise<rea
   ]
 }
 
+/** A live sale three weeks ahead. */
+async function createLiveSale(seller: HouseHttp): Promise<SaleId> {
+  const { id } = await seller.createSale({
+    title: 'Winter sale',
+    mode: 'live',
+    opensAt: Date.now() + 500 * hourMs,
+  })
+  const { durationMs: _, ...lot } = sampleLot(1)
+  await seller.send('POST', `/sales/${id}/lots`, lot)
+  return id
+}
+
 const listOperatorViews = (soldLotId: string): readonly View[] => [
   ['people', 'office/people', 'People found', 'Personas encontradas'],
   ['staff', 'office/staff', 'You have not invited', 'Aún no has invitado'],
@@ -171,6 +183,7 @@ export async function furnish(house: House): Promise<Views> {
     ...(await formatViews(abe)),
     ['sales', 'sales', '4 lots', '4 lotes'],
     ['sale', `sale/${id}?sort=closing`, 'Remaining', 'Pendientes'],
+    ['sale-ahead', `sale/${await createLiveSale(abe)}`, 'Starts in 20 days', 'Empieza en 20 días'],
     ['bids', 'bids', 'Your bill', 'Tu total'],
     ['account', 'account', 'Your bill', 'Tu total', 'summary'],
     ['order', `order/${order}`, 'Delivered', 'Entregado'],

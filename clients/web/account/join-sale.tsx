@@ -89,8 +89,11 @@ function Partners({ visit }: JoinSaleProps): JSX.Element | null {
 const maySaveCard = ({ practice }: SaleBody, { card, linkedTo, status }: PaddleBody): boolean =>
   takesCards.value && !practice && status === 'approved' && card === undefined && linkedTo === undefined
 
-/** The paddle's status, with the button for the next step. */
-export function JoinSale({ visit }: JoinSaleProps): JSX.Element | null {
+/** The paddle's status, with the button for the next step. `whenReady` replaces the usual advice for a paddle without a limit. */
+export function JoinSale({
+  visit,
+  whenReady,
+}: JoinSaleProps & { readonly whenReady?: string | undefined }): JSX.Element | null {
   const { identity } = useApp()
   const { paddle, sale } = visit ?? {}
   if (identity === undefined)
@@ -101,6 +104,7 @@ export function JoinSale({ visit }: JoinSaleProps): JSX.Element | null {
     )
   if (sale == null || sale.sellerId === identity.id || paddle === undefined) return null
   const { text, title, tone } = paddleLine(sale, paddle)
+  const advice = (tone === 'good' && paddle?.limit === undefined && whenReady) || text
   return (
     <section class="join" data-place="join" aria-label={t`Your paddle`}>
       <p class="join-status" role="status" data-tone={tone}>
@@ -110,7 +114,7 @@ export function JoinSale({ visit }: JoinSaleProps): JSX.Element | null {
           </span>
         )}
         <span>
-          <strong>{title}</strong> <span class="hint">{text}</span>
+          <strong>{title}</strong> <span class="hint">{advice}</span>
           <Partners visit={visit} />
         </span>
       </p>

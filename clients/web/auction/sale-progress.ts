@@ -1,11 +1,25 @@
 /** Tells whether an auctioneer is at work in a sale. Pure. Source: docs/internals/spec.md LIVE16. */
 import type { LiveSummary } from '../../../protocol/sales/browsing.ts'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 
 /** A longer gap between two calls is a break, such as the night between two days of a sale. */
 const breakMs = 15 * 60_000
+/** The rostrum appears this long before the start, for the video. */
+const leadMs = 15 * 60_000
 
 /** Until when the sale counts as live, unless another lot is called. 0 if it has not begun, or is over. */
 export function findLiveUntil(live: LiveSummary | undefined): number {
   if (live?.current !== undefined) return Number.POSITIVE_INFINITY
   return live?.lastCalledAt === undefined ? 0 : live.lastCalledAt + breakMs
+}
+
+/** From when the sale's page features its next live lot, which is in this section. Without a date, that takes a first call. */
+export function findRostrumTime(
+  sale: SaleBody,
+  live: LiveSummary | undefined,
+  sectionId: string | undefined,
+): number {
+  if ((live?.current ?? live?.lastCalledAt) !== undefined) return 0
+  const opensAt = sale.sections?.find(({ id }) => id === sectionId)?.opensAt ?? sale.opensAt
+  return (opensAt ?? Number.POSITIVE_INFINITY) - leadMs
 }

@@ -52,8 +52,9 @@ function OpenSale({ id }: { readonly id: SaleId }): null {
   const { go } = useApp()
   useLayoutEffect(() => {
     const timer = window.setTimeout(() => {
-      history.replaceState(null, '', hashOf({ page: 'sale', id }))
-      go(location.hash)
+      const hash = hashOf({ page: 'sale', id })
+      history.replaceState(null, '', hash)
+      go(hash)
     })
     return () => window.clearTimeout(timer)
   }, [])

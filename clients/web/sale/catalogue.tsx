@@ -36,11 +36,12 @@ const parts = new Map([
 
 interface ToolsProps {
   readonly sale: SaleBody
+  readonly isAhead: boolean
   readonly choices: Choices
   readonly choose: (change: Partial<Choices>) => void
 }
 
-function Tools({ sale, choices, choose }: ToolsProps): JSX.Element {
+function Tools({ sale, isAhead, choices, choose }: ToolsProps): JSX.Element {
   const { identity } = useApp()
   const startsOpen = useRef(choices.sort + choices.tag + choices.max !== '').current
   const offered = ['', ...findTraits(sale).filters, 'over', identity?.roles.includes('bidder') && 'own']
@@ -53,9 +54,12 @@ function Tools({ sale, choices, choose }: ToolsProps): JSX.Element {
     },
   })
   const most = choices.max.trim() === '' ? undefined : typedAmount(choices.max, sale.currency)
+  // Before a live sale, every lot has the same status. A saved address may still have chosen one.
+  const hasParts = !isAhead || choices.show !== ''
   return (
     <search class="lot-tools">
-      <fieldset class="segments" aria-label={t`Filter lots`}>
+      {!hasParts && <p class="catalogue-title" aria-hidden="true">{t`Catalogue`}</p>}
+      <fieldset class="segments" aria-label={t`Filter lots`} hidden={!hasParts}>
         {[...parts]
           .filter(([show]) => show === choices.show || offered.includes(show))
           .map(([show, { label }]) => (
@@ -117,6 +121,8 @@ interface CatalogueProps {
   /** Rises when lots are added or change their status. New prices alone do not reorder the grid under a finger. */
   readonly revision: number
   readonly marks: OwnMarks
+  /** A live sale waits for its day. */
+  readonly isAhead: boolean
 }
 
 /** The last result stays on the screen until the next one has arrived. */
@@ -157,7 +163,7 @@ function Card({
 }
 
 export function Catalogue(props: CatalogueProps): JSX.Element {
-  const { sale, lots, revision, marks } = props
+  const { sale, lots, revision, marks, isAhead } = props
   const state = useSignal(readChoices(location.hash))
   const choices = state.value
   const grid = useRef<VirtualListHandle>(null)
@@ -195,6 +201,9 @@ export function Catalogue(props: CatalogueProps): JSX.Element {
     if (route.page === 'auction') history.replaceState({ lot: route.id }, '')
   }
 
+  if (isAhead && lots.ids.length === 0)
+    return <p class="empty empty-title" role="status">{t`The catalogue is coming`}</p>
+
   const isSearching = (choices.q + choices.tag + choices.max).trim() !== ''
   return (
     <section
@@ -212,7 +221,7 @@ export function Catalogue(props: CatalogueProps): JSX.Element {
           choose={(section) => choose({ section })}
         />
       )}
-      <Tools sale={sale} choices={choices} choose={choose} />
+      <Tools sale={sale} isAhead={isAhead} choices={choices} choose={choose} />
       <div class="lot-grid-frame">
         <VirtualList class="lot-cards" label={t`Lots`} items={shown} keyOf={String} handle={grid}>
           {(id) => <Card {...props} id={id} list={shown} />}

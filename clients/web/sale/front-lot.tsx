@@ -34,7 +34,11 @@ const closingMs = 30 * 60_000
 const checkEveryMs = 10_000
 
 /** Chooses the lot to feature each time that the caller renders. Without one, the page starts with the catalogue. */
-export function useFrontLot(sale: SaleBody, lots: ShownLots): AuctionView | undefined {
+export function useFrontLot(
+  sale: SaleBody,
+  lots: ShownLots,
+  isBeforeRostrum: boolean,
+): AuctionView | undefined {
   const lot = useNextLot(lots)
   const firstClose = findClosingTime(sale) ?? 0
   const { isClosing } = useTick(
@@ -48,6 +52,8 @@ export function useFrontLot(sale: SaleBody, lots: ShownLots): AuctionView | unde
   )
 
   if (lot === undefined || sale.draft) return undefined
+  // A call reaches the lot sooner than the summary, so the lot's own status counts too.
+  if (lot.live && isBeforeRostrum && ['scheduled', 'cancelled'].includes(lot.status)) return undefined
   if (lot.live || !closesByClock(sale)) return lot
   return !isSilent(sale) && (isClosing || lots.isLed(lot.id)) ? lot : undefined
 }

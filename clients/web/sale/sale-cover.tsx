@@ -16,6 +16,7 @@ import { Icon } from '../base/ui/icon.tsx'
 import { Later } from '../base/ui/later.tsx'
 import { Picture } from '../base/ui/picture.tsx'
 import { useModule } from '../base/ui/use-module.ts'
+import { SaleDate } from './ahead.tsx'
 import { Conditions } from './conditions.tsx'
 import type { ShownLots } from './shown-lots.ts'
 
@@ -94,11 +95,13 @@ interface SaleCoverProps {
   readonly revision: number
   /** A lot is being sold, so the caller shows `SaleAbout` below that lot. */
   readonly isBrief: boolean
+  /** A live sale waits for its day. */
+  readonly isAhead: boolean
   /** The reader's next steps. */
   readonly children: ComponentChildren
 }
 
-export function SaleCover({ sale, lots, isBrief, children }: SaleCoverProps): JSX.Element {
+export function SaleCover({ sale, lots, isBrief, isAhead, children }: SaleCoverProps): JSX.Element {
   const nowMs = useApp().session.serverNowMs()
   const { coverPicture, currency, draft, place, title } = sale
   const { all, isComplete, totals } = lots
@@ -110,10 +113,10 @@ export function SaleCover({ sale, lots, isBrief, children }: SaleCoverProps): JS
   const isLiveNow = useIsLiveNow(sale, lots.summary)
   const facts = [
     !isLiveNow && describeKind(sale),
-    plural(count, { one: t`1 lot`, other: t`${count} lots` }),
+    (count > 0 || !isAhead) && plural(count, { one: t`1 lot`, other: t`${count} lots` }),
     stage === 'over' && !isOff && t`Sale ended`,
   ]
-  const hasSchedule = stage !== 'over' && !sale.sections
+  const hasSchedule = stage !== 'over' && !sale.sections && !isAhead
   const schedule = hasSchedule ? describeSchedule(sale, all[0], nowMs) : undefined
   const results =
     isComplete && totals.sold > 0 && (stage === 'over' || !isSilent(sale))
@@ -145,6 +148,7 @@ export function SaleCover({ sale, lots, isBrief, children }: SaleCoverProps): JS
             {isOff ? t`The sale is called off.` : t`All lots have been withdrawn.`}
           </p>
         )}
+        {isAhead && <SaleDate sale={sale} />}
         {showsSchedule && (
           <p class="sale-when">
             <Icon name="clock" />
@@ -158,7 +162,7 @@ export function SaleCover({ sale, lots, isBrief, children }: SaleCoverProps): JS
           <p class="hint">{t`Extended after an interruption on our side, so that everybody has time to bid`}</p>
         )}
         {interruption && <interruption.InterruptionNote sale={sale} />}
-        {place !== undefined && <p class="sale-when">{place}</p>}
+        {place !== undefined && !isAhead && <p class="sale-when">{place}</p>}
         {(hasOneLine ? !showsSchedule : results !== undefined) && <p class="sale-when">{results}</p>}
         {!draft && !isOff && (
           <div class="sale-total" data-has-goal={lots.hasGoal}>

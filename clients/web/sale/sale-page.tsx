@@ -10,12 +10,13 @@ import type { JSX } from 'preact'
 import { useRef } from 'preact/hooks'
 import type { SaleId } from '../../../protocol/ids.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
-import { findTraits } from '../../../protocol/sales/sale-kinds.ts'
+import { findTraits, hasAuctioneer } from '../../../protocol/sales/sale-kinds.ts'
 import { JoinSale, useJoinDialog } from '../account/join-sale.tsx'
 import { shareMarks } from '../account/own-marks.ts'
 import { ReachPrompt } from '../account/reach-prompt.tsx'
 import type { Announced } from '../auction/announcements.tsx'
 import type { LotState } from '../auction/lot-model.ts'
+import { isRoomOnly } from '../auction/sale-date.tsx'
 import type { SaleEvent, SaleVisit } from '../auction/sale-visit.ts'
 import { closesByClock, hasLiveLots, isSilent } from '../auction/sale-words.ts'
 import { maySell } from '../base/identity.ts'
@@ -27,6 +28,7 @@ import { Later } from '../base/ui/later.tsx'
 import { useModule } from '../base/ui/use-module.ts'
 import { useShared } from '../base/ui/use-shared.ts'
 import { useTitle } from '../base/ui/use-title.ts'
+import { Steps, StepsInBrief, useIsBeforeRostrum, useSteadyCatalogue } from './ahead.tsx'
 import { Catalogue } from './catalogue.tsx'
 import { FrontLot, useFrontLot } from './front-lot.tsx'
 import { SaleAbout, SaleCover, stageOf } from './sale-cover.tsx'
@@ -89,7 +91,15 @@ interface SaleProps {
 function Sale({ sale, visit, lots, revision, said }: SaleProps): JSX.Element {
   const app = useApp()
   const marks = useShared(() => shareMarks(app, sale.id)).marks.value
-  const front = useFrontLot(sale, lots)
+  const isBeforeRostrum = useIsBeforeRostrum(sale, lots)
+  const front = useFrontLot(sale, lots, isBeforeRostrum)
+  const isOver = stageOf(sale, lots) === 'over'
+  // A timed section may run, and paper results may be in, before any lot is called.
+  const hasBegun = front !== undefined || isOver || Boolean(lots.summary?.open || lots.summary?.sold)
+  const isAhead = hasAuctioneer(sale) && isBeforeRostrum && !hasBegun
+  const takesOnlineBids = isAhead && !isRoomOnly(sale, lots.summary)
+  const hasSteps = takesOnlineBids && (app.identity === undefined || visit.paddle === null)
+  const page = useSteadyCatalogue(isAhead)
   const giving = useRef<HTMLDivElement>(null)
   const hasWon = [...marks.values()].some(({ status }) => status === 'won')
   const payment = useModule(hasWon, () => import('../invoices/next-step.tsx'))
@@ -105,9 +115,11 @@ function Sale({ sale, visit, lots, revision, said }: SaleProps): JSX.Element {
     giving.current?.focus({ preventScroll: true })
   }
 
-  const join = !sale.draft && stageOf(sale, lots) !== 'over' && <JoinSale visit={visit} />
+  const whenReady = takesOnlineBids ? t`Bid in advance, or come back on the day.` : undefined
+  const join = !sale.draft && !isOver && <JoinSale visit={visit} whenReady={whenReady} />
   const actions = (
     <>
+      {hasSteps && <StepsInBrief />}
       {front === undefined && join}
       <button type="button" class="button button-tall sale-give" onClick={showGiving}>
         <Icon name="heart" />
@@ -119,13 +131,16 @@ function Sale({ sale, visit, lots, revision, said }: SaleProps): JSX.Element {
   return (
     <section
       class="page sale-page"
+      ref={page}
+      data-ahead={isAhead}
       data-has-front={front !== undefined}
       data-lots-first={front === undefined && !findTraits(sale).hasVenue}
     >
       {sale.draft && <DraftNotice id={sale.id} />}
-      <SaleCover sale={sale} lots={lots} revision={revision} isBrief={front !== undefined}>
+      <SaleCover sale={sale} lots={lots} revision={revision} isBrief={front !== undefined} isAhead={isAhead}>
         {actions}
       </SaleCover>
+      {hasSteps && <Steps />}
       {front !== undefined && (
         <FrontLot lot={front} lots={lots} visit={visit} marks={marks} said={said} onChange={noteFront}>
           {join}
@@ -135,7 +150,7 @@ function Sale({ sale, visit, lots, revision, said }: SaleProps): JSX.Element {
       {payment && <payment.NextStepPanel about={sale.id} />}
       <Later>{front !== undefined && <SaleAbout sale={sale}>{actions}</SaleAbout>}</Later>
       <Later>
-        <Catalogue sale={sale} lots={lots} revision={revision} marks={marks} />
+        <Catalogue sale={sale} lots={lots} revision={revision} marks={marks} isAhead={isAhead} />
       </Later>
       <div class="sale-giving" tabIndex={-1} ref={giving}>
         <Later>{!sale.draft && <LaterGiving visit={visit} />}</Later>

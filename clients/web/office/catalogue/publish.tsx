@@ -117,6 +117,8 @@ export function PublishDialog({
   const tellsSubscribers = sendsNotices && !sale.practice && lots.length > 0
   const withoutPicture = lots.filter(({ terms }) => (detailsOf(terms.item).images ?? []).length === 0).length
 
+  const lacksDate = hasAuctioneer(sale) && sale.draft && sale.opensAt === undefined
+
   async function publish(): Promise<void> {
     isPublishing.value = true
     try {
@@ -138,6 +140,9 @@ export function PublishDialog({
   return (
     <Dialog title={t`Publish this sale?`} onClose={onClose}>
       <Schedule catalogue={catalogue} zone={zone} />
+      {lacksDate && (
+        <p class="office-warning">{t`This live sale has no date, so its page will say “Date to be announced”. To give it one, close this window and press “Edit details”.`}</p>
+      )}
       {lots.length === 0 && <p class="office-warning">{t`There are no lots yet.`}</p>}
       {withoutPicture > 0 && <p class="office-warning">{t`Lots without a picture: ${withoutPicture}.`}</p>}
       {sale.conditions === undefined && (
@@ -149,7 +154,7 @@ export function PublishDialog({
       {sale.showsAdvanceBids && (
         <p class="office-warning">{t`Bids will be public from now on. A lot’s first bid locks its opening bid and increments, and its reserve can then only be lowered.`}</p>
       )}
-      <Form submit={t`Publish now`} onSubmit={publish}>
+      <Form submit={lacksDate ? t`Publish without a date` : t`Publish now`} onSubmit={publish}>
         <SaleTexts sale={sale} />
         <p aria-busy={sendsNotices === undefined}>
           {sale.practice
