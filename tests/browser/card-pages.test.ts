@@ -357,9 +357,9 @@ describe.runIf(hasChromium())('card pages', () => {
     expect(await page.locator('main').textContent()).not.toMatch(/Written off|Gone away/i)
     await page.goto(`${house.url}/#/bids`)
     const findBill = (title: string) => page.getByRole('region', { name: `Your bill: ${title}` })
-    await waitForText(findBill('Debt'), /Payments\s*−\$150\.00\s*Still to pay\s*\$150\.00/)
-    await waitForText(findBill('Loss'), /Credit notes\s*−\$500\.00\s*Payments\s*−\$500\.00\s*Refund due/)
-    await waitForText(findBill('Cars'), '$200.00 of the deposit was not needed')
+    await waitForText(findBill('Debt'), /Payments\s*−\$150\s*Still to pay\s*\$150/)
+    await waitForText(findBill('Loss'), /Credit notes\s*−\$500\s*Payments\s*−\$500\s*Refund due/)
+    await waitForText(findBill('Cars'), '$200 of the deposit was not needed')
     await waitForText(page.locator(`[data-row="${lines[0]?.auctionId}"]`), 'Purchase cancelled')
     await inspect(page, 'own-bills')
 
@@ -385,7 +385,7 @@ describe.runIf(hasChromium())('card pages', () => {
     await http.send('POST', `/invoices/${invoiceId}/credit-notes`, { amount: 10_000, reason: 'Chipped' })
 
     const page = await open(tokens.Ben, 'bids', 'phone')
-    await waitForText(page.getByRole('region', { name: 'Your invoices' }), 'Still to pay: $50.00')
+    await waitForText(page.getByRole('region', { name: 'Your invoices' }), 'Still to pay: $50')
     await recordPayment(http, invoiceId, { amount: 5_000, method: 'cash' })
   })
 

@@ -335,7 +335,7 @@ describe.runIf(hasChromium())('checkout and invoices', () => {
       await expect.poll(() => page.getByText('You won').count()).toBe(0)
     }
     const page = await open(right.token, `auction/${lotIdOf(id, '1')}`, 'phone')
-    await waitForText(page, 'Price: $12.00')
+    await waitForText(page, 'Price: $12')
     await inspect(page, 'corrected-lot')
   })
 

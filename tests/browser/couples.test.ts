@@ -214,15 +214,15 @@ test.runIf(here)(
     await keepScreenshot(wen, 'couples/part-paid', { fullPage: true })
 
     const hal = await open(holder.token, 'bids', screens.phone)
-    await findButton(hal, 'Pay $300.00').click()
+    await findButton(hal, 'Pay $300').click()
     await payOnStripe(hal)
     await waitForText(hal, 'Your card payment has been recorded')
 
     await http.send('DELETE', `/sales/${id}/links/${partner.bidderId}`)
     await waitForText(wen, 'You no longer share that bill')
-    await wen.goto(`${house.url}/#/account`)
+    await wen.goto(`${house.url}/#/bids`)
     await waitForText(wen, 'Your receipts')
-    await waitForText(wen, '$200.00')
+    await waitForText(wen, '$200')
     const download = wen.waitForResponse(/\/receipt\?/)
     await findButton(wen, /^Receipt/).click()
     expect((await download).status()).toBe(200)

@@ -57,7 +57,7 @@ async function trade(visitor: Page): Promise<void> {
   await visitor.getByLabel('Name').fill('Nina')
   await findButton(visitor, 'Register').click()
 
-  await waitForText(visitor, '10,000.00')
+  await waitForText(visitor, '10,000')
   await visitor.locator('[name=lots]').fill('1')
   await visitor.locator('[name=price]').fill('40')
   await findButton(visitor, 'Buy').click()

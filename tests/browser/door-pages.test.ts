@@ -197,7 +197,7 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
     for (const name of ['Place bid', 'Bid $150.00']) await press(office, name)
     await waitForText(office, 'Paddle 214 has bid $150.00.')
     const phone = await open(link, 'bids')
-    await waitForText(phone, 'Your bid: $150.00')
+    await waitForText(phone, 'Your bid: $150')
     await phone.close()
   })
 
@@ -212,7 +212,7 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
     await http.manage(lotIdOf(saleId, '1'), 'close')
     const [invoice] = (await issueInvoices(http, saleId, { bidderId: tia.bidderId })).invoices
     const phone = await open(tia.url, 'bids')
-    await findButton(phone, 'Pay $150.00').waitFor()
+    await findButton(phone, 'Pay $150').waitFor()
     await donate(tia.own, saleId, { amount: 5_000 })
     await phone.getByLabel('Donate $6.28 to cover the card fee').check()
     await waitForText(phone, 'Your bids on open lots still stand.')

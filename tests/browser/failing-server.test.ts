@@ -133,7 +133,7 @@ describe.runIf(here)('with two servers', () => {
 
     hers.pause()
     await pressBid(ada)
-    await waitForText(ada, 'You are in the lead with a maximum of $50.00.')
+    await waitForText(ada, 'You are in the lead with a maximum of $50.')
     await waitForText(ada, extendedWords)
     await keepScreenshot(ada, 'failing-1-bid-counted')
 
@@ -143,7 +143,7 @@ describe.runIf(here)('with two servers', () => {
     await waitForText(ada, 'You have been outbid')
 
     await goTo(ada, '#/bids')
-    await waitForText(ada, 'Your bid: $50.00')
+    await waitForText(ada, 'Your bid: $50')
     await goTo(ada, `#/auction/${vase.id}`)
     const readPicture = `[...document.images].find(({ naturalWidth, src }) => naturalWidth > 0 && src.includes('uploads'))?.src`
     await expect.poll(() => ada.evaluate(readPicture)).toBe(other.url + url)
@@ -173,7 +173,7 @@ describe.runIf(here)('with two servers', () => {
     await page.reload({ waitUntil: 'commit' })
     await typeBid(page, '50')
     await pressBid(page)
-    await waitForText(page, 'You are in the lead with a maximum of $50.00.')
+    await waitForText(page, 'You are in the lead with a maximum of $50.')
 
     await hers.kill()
     for (const hash of ['#/bids', `#/sale/${sale.id}`, `#/auction/${sale.id}:1`]) {
@@ -183,7 +183,7 @@ describe.runIf(here)('with two servers', () => {
     }
     await typeBid(page, '60')
     await pressBid(page)
-    await waitForText(page, 'You are in the lead with a maximum of $60.00.')
+    await waitForText(page, 'You are in the lead with a maximum of $60.')
   })
 
   test('CLIENT48 her server is cut off while she leads and is outbid: she learns of it in time to bid again', async () => {
@@ -201,7 +201,7 @@ describe.runIf(here)('with two servers', () => {
     await keepScreenshot(page, 'failing-2-outbid')
     await typeBid(page, '60')
     await pressBid(page)
-    await waitForText(page, 'You are in the lead with a maximum of $60.00.')
+    await waitForText(page, 'You are in the lead with a maximum of $60.')
   })
 
   test('CLIENT21 while all servers are cut off, no view claims the lead', async () => {
@@ -310,7 +310,7 @@ describe.runIf(here)('with one server', () => {
     house = await start()
     await waitForText(page, extendedWords)
     await pressBid(page)
-    await waitForText(page, 'You are in the lead with a maximum of $20.00.')
+    await waitForText(page, 'You are in the lead with a maximum of $20.')
     await keepScreenshot(page, 'failing-3-restarted')
 
     const closes = await Promise.all(ids.map(async (id) => (await operator.auction(id)).closesAt))

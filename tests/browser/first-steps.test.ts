@@ -65,10 +65,11 @@ describe.runIf(hasChromium())('the first steps', () => {
 
   test('SIGNIN10 an empty home page leads its operator to the office, and a one-time link returns to the page that asked', async () => {
     const page = await open('')
-    await waitForText(page, 'Is this your site?')
+    await waitForText(page, /Is this your site\?.*martillo sign-in/)
     await inspect(page, 'empty-home')
     await findLink(page, 'Go to the office').click()
     await waitForText(page, 'This page is for staff.')
+    await waitForText(page, 'martillo sign-in')
     await findButton(page, 'Send me a code').waitFor()
     expect(await findButton(page, 'Create an account').count()).toBe(0)
     await inspect(page, 'staff-sign-in')

@@ -220,11 +220,11 @@ test.runIf(here)('a whole purchase by keyboard alone', async () => {
   await sees(page, 'Copy link')
   await reach(page.locator('#bid-amount'), '150\n')
   await reach(page.getByLabel('Your name'), 'Kim\n')
-  await sees(page, 'You are in the lead with a maximum of $150.00.')
+  await sees(page, 'You are in the lead with a maximum of $150.')
   await http.manage(lotIdOf(id, '25'), 'close')
   await sees(page, 'You won this lot')
-  await reach(page.locator('.account-link'))
-  await sees(page.getByRole('region', { name: 'Your bill' }), '$100.00')
+  await reach(page.getByRole('link', { name: 'My bids' }))
+  await sees(page.getByRole('region', { name: 'Your bill' }), '$100')
 })
 
 test.runIf(here)('a long catalogue keeps its filters and its place; a lot is watched', async () => {
@@ -406,7 +406,7 @@ test.runIf(here)(
       await page.locator('#bid-amount').fill(String(amount))
       await buttonOf(page, 'Place bid').click()
       await meanwhile()
-      await sees(page, `You are in the lead with a maximum of $${amount}.00.`)
+      await sees(page, `You are in the lead with a maximum of $${amount}.`)
     }
     for (const page of pages) await bid(page)
     // This bid is unanswered when the server dies.
@@ -442,9 +442,9 @@ test.runIf(here)('a buyer bids for several units, and is asked before a large ju
   await bid('5', '1200')
   await buttonOf(page, 'Go back').click()
   await bid('5', '120')
-  await sees(own, '5 × $120.00')
+  await sees(own, '5 × $120')
   await bid('2', '130')
-  await buttonOf(own, 'Withdraw $130.00').click()
+  await buttonOf(own, 'Withdraw $130').click()
   await own.getByText('2 ×').waitFor({ state: 'detached' })
   expect((await http.manage(id, 'close')).allocations).toMatchObject([{ quantity: 5, total: 60_000 }])
 })

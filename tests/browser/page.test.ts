@@ -70,7 +70,7 @@ test.runIf(here)(
     await page.goto(house.url)
     await page.getByText("A ship's clock").click()
     await page.getByRole('heading', { name: "A ship's clock" }).waitFor()
-    await page.getByText('$10.00').first().waitFor()
+    await page.getByText('$10').first().waitFor()
 
     // The chart's code is loaded on demand, and the server may be unreachable at that moment.
     const chartCode = /price-chart/
@@ -79,7 +79,7 @@ test.runIf(here)(
     await page.getByRole('button', { name: 'Register to bid' }).click()
     await page.getByLabel('Your name').fill('Ada')
     await page.getByRole('button', { name: 'Register', exact: true }).click()
-    await page.getByText('You are in the lead with a maximum of $15.00.').waitFor()
+    await page.getByText('You are in the lead with a maximum of $15.').waitFor()
 
     const { token } = await operator.registerBuyer({ name: 'Bob', interests: [] })
     await houseHttp(house.url, token).placeBid({ auctionId: auction.id, amount: 3_000 })
@@ -102,11 +102,11 @@ test.runIf(here)(
       .waitFor({ state: 'hidden' })
     await page.locator('#bid-amount').fill('40.00')
     await page.getByRole('button', { name: 'Place bid' }).click()
-    await page.getByText('You are in the lead with a maximum of $40.00.').waitFor()
+    await page.getByText('You are in the lead with a maximum of $40.').waitFor()
     await page.locator('.chart canvas').waitFor()
     expect((await operator.auction(auction.id)).price).toBe(3_100)
 
-    await page.goto(`${house.url}/#/account`)
+    await page.goto(`${house.url}/#/bids`)
     const own = page.getByRole('list', { name: /Your bids/ })
     await own.getByText('You are in the lead').waitFor()
     await own.getByText("A ship's clock").waitFor()
@@ -240,14 +240,14 @@ test.runIf(here)(
     const own = houseHttp(house.url, (JSON.parse(kept) as { token: string }).token)
     const { bidderId } = await own.paddle(sale.id)
     await seller.admitBidder(sale.id, { bidderId, status: 'approved', limit: 200_000 })
-    await tab.getByText('Your limit is $2,000.00, and you have $2,000.00 left.').waitFor()
+    await tab.getByText('Your limit is $2,000, and you have $2,000 left.').waitFor()
 
     await front.getByText('Bid another amount').click()
     const amount = front.locator('#bid-amount')
     await amount.fill('3000')
-    await front.getByText('Your limit for this sale lets you bid up to $2,000.00 on this lot.').waitFor()
+    await front.getByText('Your limit for this sale lets you bid up to $2,000 on this lot.').waitFor()
     await front.getByRole('button', { name: 'Place bid' }).click()
-    await tab.getByRole('button', { name: 'Bid $3,000.00' }).click()
+    await tab.getByRole('button', { name: 'Bid $3,000' }).click()
     const refusal = front.getByText('ask the seller for a higher limit')
     await refusal.waitFor()
     // The refusal goes when staff raise the limit.
@@ -255,11 +255,11 @@ test.runIf(here)(
     await refusal.waitFor({ state: 'detached' })
     await seller.admitBidder(sale.id, { bidderId, status: 'approved', limit: 200_000 })
     await amount.fill('1000')
-    await front.getByText('You would pay at most $1,300.00').waitFor()
+    await front.getByText('You would pay at most $1,300').waitFor()
     await front.getByRole('button', { name: 'Place bid' }).click()
-    await tab.getByRole('button', { name: 'Bid $1,000.00' }).click()
+    await tab.getByRole('button', { name: 'Bid $1,000' }).click()
     await front.getByText('You are in the lead', { exact: true }).waitFor()
-    await tab.getByText('Your limit is $2,000.00, and you have $1,000.00 left.').waitFor()
+    await tab.getByText('Your limit is $2,000, and you have $1,000 left.').waitFor()
 
     await seller.direct(first, 'announce', { text: script('The stand is later') })
     await front.getByText('The stand is later').waitFor()
@@ -279,13 +279,13 @@ test.runIf(here)(
     await seller.direct(first, 'reopen', { reason: 'a bid was not seen' })
     await front.getByRole('link', { name: 'Globe 1' }).waitFor()
     await front.getByText('You are in the lead', { exact: true }).waitFor()
-    await tab.getByText('Your limit is $2,000.00, and you have $1,000.00 left.').waitFor()
+    await tab.getByText('Your limit is $2,000, and you have $1,000 left.').waitFor()
     await seller.manage(first, 'close')
     await front.getByRole('link', { name: 'Globe 2' }).waitFor()
 
     // A lot's own page has the same bid box, and a link back to its sale.
     await tab.goto(`${house.url}/#/auction/${second}`)
-    await tab.getByText('You would pay at most $13.00').waitFor()
+    await tab.getByText('You would pay at most $13').waitFor()
     await tab.getByRole('link', { name: 'Clocks' }).waitFor()
     const described = tab.locator('.lot-description')
     await described.locator('strong', { hasText: 'Old' }).waitFor()
@@ -299,7 +299,7 @@ test.runIf(here)(
     )
     await seller.admitBidder(sale.id, { bidderId, status: 'blocked' })
     await tab.getByText('Paddle 1 is blocked').waitFor()
-    await tab.goto(`${house.url}/#/account`)
+    await tab.goto(`${house.url}/#/bids`)
     await tab
       .getByRole('list', { name: /Your bids/ })
       .getByText('Globe 1')
@@ -328,11 +328,11 @@ test.runIf(here)('a guest on a phone bids in three screens, and no tap does more
   await button('$35').click()
   expect((await button('Register to bid').boundingBox())?.y).toBeGreaterThan(760)
   await button('Register to bid').click()
-  await phone.getByText('Your bid of $35.00 on “A quilt”').waitFor()
+  await phone.getByText('Your bid of $35 on “A quilt”').waitFor()
   await phone.getByLabel('Your name').fill('Maya')
   await phone.getByLabel('I accept the conditions of sale').check()
   await button('Register').click()
-  await phone.getByText('You are in the lead with a maximum of $35.00.').waitFor()
+  await phone.getByText('You are in the lead with a maximum of $35.').waitFor()
   expect(await countBids()).toBe(1)
 
   // The price after a bid that is beaten at once is the leader's.
@@ -340,14 +340,14 @@ test.runIf(here)('a guest on a phone bids in three screens, and no tap does more
   await rival.enterSale(sale.id)
   await rival.placeBid({ auctionId: id, amount: 3_200 })
   const rows = phone.locator('.history-row')
-  await rows.filter({ hasText: /You.*automatic bid.*\$35\.00/ }).waitFor()
+  await rows.filter({ hasText: /You.*automatic bid.*\$35/ }).waitFor()
   await expect.poll(() => rows.filter({ hasText: 'immediately outbid' }).textContent()).not.toContain('$')
 
   // Each double tap is one bid, whether it is beaten at once or leads.
   await rival.placeBid({ auctionId: id, amount: 4_700 })
   for (const [shown, count, result] of [
     ['$45', 4, 'another bidder’s maximum beats it'],
-    ['$52', 5, 'You are in the lead with a maximum of $52.00.'],
+    ['$52', 5, 'You are in the lead with a maximum of $52.'],
   ] as const) {
     await button('Place bid').filter({ hasText: shown }).dblclick({ delay: 60 })
     await phone.getByText(result).waitFor()
@@ -361,16 +361,16 @@ test.runIf(here)('a guest on a phone bids in three screens, and no tap does more
   await phone.getByRole('link', { name: 'Previous lot' }).waitFor()
   await phone.getByLabel('Your maximum bid').fill('200')
   await button('Leave a maximum bid').dblclick({ delay: 60 })
-  await phone.getByText('Your maximum is $200.00.').waitFor()
+  await phone.getByText('Your maximum is $200.').waitFor()
   await phone.getByLabel('Your maximum bid').fill('50')
   await button('Change your maximum bid').click()
   await button('Go back').click()
   await phone.reload()
-  await phone.getByText('Your maximum is $200.00.').waitFor()
+  await phone.getByText('Your maximum is $200.').waitFor()
   await phone.getByLabel('Your maximum bid').fill('50')
   await button('Change your maximum bid').click()
-  await button('Change to $50.00').click()
-  await phone.getByText('Your maximum is $50.00.').waitFor()
+  await button('Change to $50').click()
+  await phone.getByText('Your maximum is $50.').waitFor()
   expect((await operator.auction(laterId)).status).toBe('scheduled')
   expect(complaints).toEqual([])
   await phone.context().close()

@@ -63,14 +63,12 @@ test.runIf(here)(
     expect(await page.content()).not.toContain('3,555')
     await expect.poll(() => page.getByRole('button', { name: 'Withdraw your bid' }).isVisible()).toBe(false)
 
-    await buyer.getByText('3,555.00').waitFor()
+    await buyer.getByText('3,555').waitFor()
     const offers = buyer.getByRole('region', { name: 'All bids, best first' }).getByRole('listitem')
-    await expect
-      .poll(() => offers.allTextContents())
-      .toEqual(['€3,555.00 · Bidder 2', '€4,000.00 · Bidder 1'])
+    await expect.poll(() => offers.allTextContents()).toEqual(['€3,555 · Bidder 2', '€4,000 · Bidder 1'])
     await page.getByRole('button', { name: 'Lower your sealed bid' }).click()
     await page.getByText('You are ranked number 2').waitFor()
-    await buyer.getByText('€3,950.00').waitFor()
+    await buyer.getByText('€3,950').waitFor()
     await expect.poll(() => offers.count()).toBe(2)
     expect(complaints).toEqual([])
   },

@@ -106,7 +106,7 @@ test.runIf(here)('one invoice has three classes, and the bidder saw the royalty 
   await http.admitBidder(id, { bidderId: 'ann', status: 'approved' } as never)
   const bidder = await signIn(token)
   await bidder.goto(`${house.url}/#/auction/${lotIdOf(id, '3')}`)
-  await waitForText(bidder, 'You would pay at most £1,280.00')
+  await waitForText(bidder, 'You would pay at most £1,280')
   for (const lot of ['1', '2', '3']) {
     await houseHttp(house.url, token).placeBid({ auctionId: lotIdOf(id, lot), amount: 100_000 })
     await http.manage(lotIdOf(id, lot), 'close')

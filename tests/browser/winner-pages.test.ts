@@ -122,7 +122,7 @@ describe.runIf(hasChromium())('from the first bid to the card page', () => {
   test('PAY1 the sale, the notice, the lot and the mail lead to the card page', async () => {
     await go(phone, `sale/${saleId}`)
     await http.send('POST', `/sales/${saleId}/close`, {})
-    await findButton(phone, 'Pay $300.00').waitFor()
+    await findButton(phone, 'Pay $300').waitFor()
     await findLink(phone, 'Pay').waitFor()
     await keepScreenshot(phone, 'winner/sale')
     await findLink(phone, 'Pay').click()
@@ -134,9 +134,9 @@ describe.runIf(hasChromium())('from the first bid to the card page', () => {
     await expectCardPage(stranger, '$300.00')
 
     await go(phone, `auction/${saleId}:1`)
-    await waitForText(phone, 'Your total: $300.00')
+    await waitForText(phone, 'Your total: $300')
     await keepScreenshot(phone, 'winner/lot')
-    await expectCardPage(phone, '$300.00')
+    await expectCardPage(phone, '$300')
   })
 
   test('PAY1 so does the page of a single item', async () => {
@@ -149,6 +149,6 @@ describe.runIf(hasChromium())('from the first bid to the card page', () => {
     const { token = '' } = await http.registerBuyer({ name: 'Ben Ode' })
     await houseHttp(house.url, token).placeBid({ auctionId: id, amount: 4_000 })
     await http.send('POST', `/auctions/${id}/close`, {})
-    await expectCardPage(await open(token, `auction/${id}`), '$40.00')
+    await expectCardPage(await open(token, `auction/${id}`), '$40')
   })
 })

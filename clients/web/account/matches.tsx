@@ -23,20 +23,16 @@ export function MatchesPanel({ buyerId }: { readonly buyerId: SubjectId }): JSX.
     [buyerId],
   )
   const matches = buyer.data?.matches
-  if (matches === undefined) return null
+  if (!matches?.length) return null
 
   return (
     <section class="panel stack" aria-label={t`New for your interests`}>
       <h2>{t`New for your interests`}</h2>
-      {matches.length === 0 ? (
-        <p class="hint">{t`No auction matches yet. New ones will appear here.`}</p>
-      ) : (
-        <ul class="matches">
-          {matches.map((match) => (
-            <MatchLine key={match.auctionId} match={match} />
-          ))}
-        </ul>
-      )}
+      <ul class="matches">
+        {matches.map((match) => (
+          <MatchLine key={match.auctionId} match={match} />
+        ))}
+      </ul>
     </section>
   )
 }

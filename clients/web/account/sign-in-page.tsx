@@ -4,6 +4,7 @@
  */
 import type { JSX } from 'preact'
 import { usesOffice } from '../base/identity.ts'
+import { organisation } from '../base/organisation.ts'
 import { type Audience, findAudience } from '../base/page-access.ts'
 import { hashOf, type Route } from '../base/route.ts'
 import { t } from '../base/text.ts'
@@ -49,6 +50,9 @@ function Visitor({ audience }: { readonly audience: Audience }): JSX.Element {
       <div class="panel stack">
         {forStaff !== undefined && (
           <p>{`${forStaff} ${t`Open your sign-in link in this browser, or ask the operator for one.`}`}</p>
+        )}
+        {forStaff !== undefined && organisation.value !== undefined && !organisation.value.name && (
+          <p>{t`If you run this server, the command “martillo sign-in” prints a sign-in link.`}</p>
         )}
         <Loaded from={methods}>
           {(offered) =>

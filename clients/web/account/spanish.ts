@@ -1,5 +1,6 @@
 /** The Spanish texts of registration, sign-in and the account page. */
 export const spanish: Readonly<Record<string, string>> = {
+  'Bids and bills': 'Pujas y cuentas',
   'A new code was requested.': 'Has pedido un código nuevo.',
   'Sign in on this device? The link works only once.':
     '¿Entrar en este dispositivo? El enlace solo sirve una vez.',

@@ -3,9 +3,17 @@
  * refused.
  */
 import fc from 'fast-check'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { amountMax, digitsOf } from '../../../protocol/money.ts'
-import { amountForm, currencySymbol, money, plainAmount, shortMoney, typedAmount } from './money-text.ts'
+import {
+  amountForm,
+  currencySymbol,
+  keepZeroFraction,
+  money,
+  plainAmount,
+  shortMoney,
+  typedAmount,
+} from './money-text.ts'
 
 describe('amounts for the eye', () => {
   it('are written in the language of the reader, to the last minor unit', () => {
@@ -15,6 +23,13 @@ describe('amounts for the eye', () => {
     expect(money(1_234, 'JPY', 'en')).toBe('¥1,234')
     expect(money(1_234, 'KWD', 'en')).toMatch(/1\.234$/)
     expect(money(amountMax, 'EUR', 'en')).toBe('€90,071,992,547,409.91')
+  })
+
+  it('MONEY4 lose a zero fraction on pages for bidding, and no other fraction', () => {
+    expect(money(34_000, 'EUR', 'en')).toBe('€340.00')
+    onTestFinished(() => keepZeroFraction(true))
+    keepZeroFraction(false)
+    expect([34_000, 34_050].map((amount) => money(amount, 'EUR', 'en'))).toEqual(['€340', '€340.50'])
   })
 
   it('are shorter without a fraction of nothing', () => {

@@ -58,21 +58,39 @@ function notationOf(currency: string, locale: string | undefined): AmountNotatio
   return notation
 }
 
-/** As `€1,234.50`; in the browser's language unless another is named. */
-export function money(amount: Total, currency: string, locale = pageLocale): MoneyText {
-  return formatOf(currency, locale).format(
-    amountText(amount, currency) as Intl.StringNumericLiteral,
-  ) as MoneyText
+let keepsZeroFraction = true
+
+/**
+ * Chooses how `money` writes whole amounts from now on. Pages for bidding drop the zero fraction. The office and documents keep it,
+ * so that their columns line up.
+ */
+export function keepZeroFraction(isKept: boolean): void {
+  keepsZeroFraction = isKept
 }
 
-/** Like `money`, but drops a zero fraction, as in `€1,234`. For buttons and chart axes. */
-export function shortMoney(amount: Total, currency: string, locale = pageLocale): MoneyText {
-  const text = amountText(amount, currency)
-  if (!/\.0+$/.test(text)) return money(amount, currency, locale)
-  const parts = formatOf(currency, locale).formatToParts(text as Intl.StringNumericLiteral)
-  return parts
+function formatMoney(
+  amount: Total,
+  currency: string,
+  locale: string | undefined,
+  keepsZeros: boolean,
+): MoneyText {
+  const text = amountText(amount, currency) as Intl.StringNumericLiteral
+  const format = formatOf(currency, locale)
+  if (keepsZeros || !/\.0+$/.test(text)) return format.format(text) as MoneyText
+  return format
+    .formatToParts(text)
     .flatMap(({ type, value }) => (type === 'decimal' || type === 'fraction' ? [] : [value]))
     .join('') as MoneyText
+}
+
+/** As `€1,234.50`; in the browser's language unless another is named. See `keepZeroFraction` for whole amounts. */
+export function money(amount: Total, currency: string, locale = pageLocale): MoneyText {
+  return formatMoney(amount, currency, locale, keepsZeroFraction)
+}
+
+/** Like `money`, but drops a zero fraction on every page, as in `€1,234`. For buttons and chart axes. */
+export function shortMoney(amount: Total, currency: string, locale = pageLocale): MoneyText {
+  return formatMoney(amount, currency, locale, false)
 }
 
 /** The symbol beside an input, as `€`. */

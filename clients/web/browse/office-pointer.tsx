@@ -16,7 +16,7 @@ export function OfficePointer(): JSX.Element | null {
     <>
       <p>
         {identity === undefined
-          ? t`Is this your site? Set it up in the office.`
+          ? t`Is this your site? Open the sign-in link that the server printed when it started. In its terminal, “martillo sign-in” prints a new one.`
           : t`Create and publish sales in the office.`}
       </p>
       <a class="button button-primary" href={hashOf({ page: 'office' })}>{t`Go to the office`}</a>

@@ -3,7 +3,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Browse the lots': 'Ver los lotes',
   'Est. {0}–{1}': 'Est. {0}–{1}',
   Filters: 'Filtros',
-  'Is this your site? Set it up in the office.': '¿Es tu sitio? Configúralo en la oficina.',
+  'Is this your site? Open the sign-in link that the server printed when it started. In its terminal, “martillo sign-in” prints a new one.':
+    '¿Es tu sitio? Abre el enlace de acceso que el servidor mostró al arrancar. En su terminal, «martillo sign-in» muestra uno nuevo.',
   'Create and publish sales in the office.': 'Crea y publica remates en la oficina.',
   'Go to the office': 'Ir a la oficina',
   'Called off': 'Cancelado',

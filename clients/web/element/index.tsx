@@ -15,6 +15,7 @@ import { render } from 'preact'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { isId } from '../../../protocol/ids.ts'
 import type { Connected, LotApp, Tone } from '../base/app.ts'
+import { keepZeroFraction } from '../base/money-text.ts'
 import { houseUrlOf } from '../base/route.ts'
 import { askTwice } from '../base/ui/confirm.tsx'
 import { EmbeddedLot, type Said } from './embedded-lot.tsx'
@@ -126,4 +127,5 @@ export class MartilloAuction extends HTMLElement {
   }
 }
 
+keepZeroFraction(false)
 customElements.define('martillo-auction', MartilloAuction)

@@ -60,6 +60,7 @@ export function BidPanel(props: BidPanelProps): JSX.Element | null {
       class="lot-panel"
       aria-label={t`Bidding`}
       data-stale={stale || undefined}
+      data-won={state.you.status === 'won' || undefined}
       data-steady={isCompact || auction.live}
     >
       <div class="lot-figures">

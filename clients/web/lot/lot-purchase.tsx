@@ -26,6 +26,7 @@ import { OfferPanel } from '../invoices/account-panels.tsx'
 import { NextStepPanel } from '../invoices/next-step.tsx'
 import { describePurchase, readOwnPurchases } from '../invoices/own-purchases.ts'
 import { LotOrders } from '../orders/lot-orders.tsx'
+import './win.css'
 
 interface LotPurchaseProps {
   readonly auction: AuctionView

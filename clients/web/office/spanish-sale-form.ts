@@ -1,5 +1,8 @@
 /** The Spanish texts of a sale's kind, cover picture, video and increments. */
 export const spanish: Readonly<Record<string, string>> = {
+  'Buyer’s premium from {0} (%)': 'Comisión del comprador desde {0} (%)',
+  'This sale has these charges. You can change them under “More options”.':
+    'Este remate tiene estos cargos. Puedes cambiarlos en «Más opciones».',
   'A new sale is a draft. Only staff see it until you publish it.':
     'Un remate nuevo es un borrador. Solo lo ve el personal hasta que lo publiques.',
   'From ({0})': 'Desde ({0})',

@@ -1,7 +1,7 @@
 /**
  * A live list of recent orders: a bidder's purchases, a seller's sales, or all orders for an operator.
  *
- * The panel is hidden if the deployment has no after-sale services.
+ * The panel is hidden if the deployment has no after-sale services, and for a bidder who has bought nothing.
  */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
@@ -42,7 +42,8 @@ export function OrdersPanel({ side }: { readonly side: Side }): JSX.Element | nu
           ...(side === 'sold' && { seller: id }),
         },
   )
-  if (orders === undefined && error === undefined) return null
+  const isHidden = orders === undefined || (side === 'bought' && orders.length === 0)
+  if (isHidden && error === undefined) return null
   const empty = orders?.length === 0 && t`Orders will appear here, with their payment and delivery status.`
   return (
     <section class="panel form" aria-label={titles[side]}>

@@ -4,6 +4,7 @@ import { type ComponentChildren, type JSX, render } from 'preact'
 import { useErrorBoundary } from 'preact/hooks'
 import type { App } from '../base/app.ts'
 import { MissingCodeError } from '../base/load-code.ts'
+import { keepZeroFraction } from '../base/money-text.ts'
 import { waitForNextTask } from '../base/next-task.ts'
 import { pageTitle } from '../base/organisation.ts'
 import { followRehearsal } from '../base/rehearsal.ts'
@@ -35,10 +36,21 @@ export function leavePage(): void {
   fill('main', null)
 }
 
+const pagesForBidding: readonly Route['page'][] = [
+  'home',
+  'list',
+  'sale',
+  'auction',
+  'bids',
+  'watching',
+  'account',
+]
+
 export function showPage(app: App, route: Route): void {
   leavePage()
   const turn = visit
   pageTitle.value = ''
+  keepZeroFraction(!pagesForBidding.includes(route.page))
   const isPractice = followRehearsal(route)
   fill('masthead', <Masthead app={app} route={route} />)
   fill('footer', <Footer hasLinks={!['office', 'manage', 'edit', 'desk'].includes(route.page)} />)

@@ -18,6 +18,7 @@ import { More } from '../../staff/parts.tsx'
 import { suggestClosing } from '../../staff/typed-values.ts'
 import { useUsualRates } from '../copies/usual-rates.tsx'
 import { CollectionFields } from './collection-fields.tsx'
+import { FoldedCharges } from './folded-charges.tsx'
 import { describeConflict, ReasonField, readReason } from './form-parts.tsx'
 import { KindChoice } from './sale-fields.tsx'
 import {
@@ -125,6 +126,7 @@ export function NewSaleForm({ zone }: { readonly zone: string }): JSX.Element {
         {first('currency') && <CurrencyField {...props} />}
         {first('premium') && <PremiumField {...props} />}
       </div>
+      <FoldedCharges values={edits.values} askedFirst={askedFirst} />
       {first('collection') && (
         <CollectionFields text={edits.bind('collection')} isPublic={edits.bind('showsCollection')} />
       )}
