@@ -4,12 +4,14 @@
  * A clerk types ahead of the server, so keys are queued and applied in order, each to the result of the one
  * before. If anything happens that the clerk cannot have foreseen (a refusal, somebody else's bid, another
  * lot), the keys behind it are not applied. The desk then lists them, and takes no more until Escape.
+ * Questions are asked here, so that a key and its button cannot differ.
  * Source: docs/internals/spec.md CLERK10, CLERK11.
  */
 import { signal } from '@preact/signals'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { pickMultiplier } from '../../../protocol/auctions/multiplier.ts'
 import type { Amount } from '../../../protocol/money.ts'
+import { findTraits } from '../../../protocol/sales/sale-kinds.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { isEnded, ProblemError } from '../../core/index.ts'
 import { hammerLot, passLot, placeFloorBid } from '../../core/live-sales.ts'
@@ -61,6 +63,8 @@ interface Outcome {
   readonly surprise?: string | undefined
 }
 
+type ClerksRostrum = Pick<Rostrum, 'choose' | 'isChosen' | 'learn' | 'lot' | 'lots' | 'sale'>
+
 export class Clerk {
   /** The number that is being typed: an amount or a paddle, depending on the key that follows. */
   readonly entry = signal('')
@@ -73,7 +77,8 @@ export class Clerk {
   /** The lot that the hammer has paused, so that no online bid arrives while the clerk answers a prompt. */
   readonly held = signal<AuctionView['id'] | undefined>(undefined)
   readonly #http: App['http']
-  readonly #rostrum: Pick<Rostrum, 'choose' | 'learn' | 'lot' | 'lots' | 'sale'>
+  readonly #rostrum: ClerksRostrum
+  readonly #confirm: App['ask']
   /** The lot for which `entry` and `prompt` were typed. */
   #typedFor: AuctionView['id'] | undefined
   /** The latest bid that appeared on the screen, and when. */
@@ -83,7 +88,8 @@ export class Clerk {
   /** The lot that the clerk may end although online bidders are reconnecting, because the desk has warned of that. */
   #warnedFor: AuctionView['id'] | undefined
 
-  constructor(http: App['http'], rostrum: Pick<Rostrum, 'choose' | 'learn' | 'lot' | 'lots' | 'sale'>) {
+  constructor(http: App['http'], rostrum: ClerksRostrum, confirm: App['ask']) {
+    this.#confirm = confirm
     this.#http = http
     this.#rostrum = rostrum
     let before: AuctionView | undefined
@@ -96,18 +102,28 @@ export class Clerk {
       )
         this.#arrival = { lot, atMs: performance.now() }
       if (lot?.id === this.held.peek() && lot?.status !== 'paused') this.held.value = undefined
+      if (lot && lot.id !== before?.id && rostrum.isChosen(lot.id)) this.#foreseen.value = lot
       before = lot
     })
   }
 
-  /** Takes a lower-case letter, a digit, a separator, `Enter`, `Escape` or `Backspace`. */
-  press(key: string): void {
+  /**
+   * Takes a lower-case letter, a digit, a separator, `Enter`, `Escape` or `Backspace`. `isGuarded`: the key's button ignores
+   * taps, because its lot or its buyer has only just changed.
+   */
+  press(key: string, isGuarded = false): void {
     if (this.dropped.peek().length > 0 && key !== 'Escape') {
       this.dropped.value = [...this.dropped.peek(), key]
       return
     }
     const lot = this.#rostrum.lot.peek()
     if (lot === undefined) return
+
+    // A key that is typed ahead is not meant for what is on the screen, and the queue checks it instead.
+    if (isGuarded && this.queue.peek().length === 0 && !this.hasForeseen(lot)) {
+      this.#stop(t`The lot has just changed, so nothing was sent. Check it and press again.`, 1)
+      return
+    }
     this.queue.value = [...this.queue.peek(), key]
     if (this.queue.peek().length === 1) void this.#drain(lot)
   }
@@ -233,7 +249,7 @@ export class Clerk {
           price,
         )
       case 'hammer':
-        if (!lot.live) return this.#send(http.manage(id, 'close', { expect }))
+        if (!lot.live) return this.#close(lot)
         if (isTyped) return this.#hammer(lot, this.#readPaddle())
         return needsPaddle(lot) ? this.#hold({ kind: 'buyer', lot }) : this.#hammer(lot, undefined)
       case 'pass':
@@ -253,6 +269,17 @@ export class Clerk {
       case 'resume':
         return this.#send(http.manage(id, act), price)
     }
+  }
+
+  /** Ends a lot that would close by the clock. The desk stays on it, although other lots are open. */
+  async #close(lot: AuctionView): Promise<Outcome> {
+    const { sale } = this.#rostrum
+    const isSilent = findTraits(findSection(sale, lot.section) ?? sale ?? {}).closing === 'together'
+    const question = t`End the bidding on lot ${numberOf(lot)} before its time?`
+    if (isSilent && !(await this.#confirm(question, t`Close now`))) return { lot, surprise: '' }
+
+    this.#rostrum.choose(lot.id)
+    return this.#send(this.#http.manage(lot.id, 'close', { expect: { seq: lot.seq } }))
   }
 
   #ask(lot: AuctionView, prompt: Prompt): Outcome {
@@ -309,8 +336,7 @@ export class Clerk {
 
     // The desk has shown the price of advance bids, so keys that were typed ahead allow for it.
     if (lot.price === next.price || this.queue.peek().length <= 1) return { lot }
-    const absentee = t`Lot ${numberOf(lot)} opened with an absentee bid.`
-    return { lot, surprise: lot.showsAdvanceBids ? t`A new bid has just arrived.` : absentee }
+    return { lot, surprise: t`Lot ${numberOf(lot)} opened with an absentee bid.` }
   }
 
   async #bid(lot: AuctionView, bid: Parameters<typeof placeFloorBid>[2]): Promise<Outcome> {

@@ -97,8 +97,10 @@ function CurrentLot({
     }
   }
   async function withdraw(): Promise<void> {
-    if (await app.ask(warnIfFinal(t`Withdraw “${lot.title}”? It will not be sold.`, lot), t`Withdraw`))
-      rostrum.learn(await app.http.manage(lot.id, 'cancel'))
+    const question = warnIfFinal(t`Withdraw “${lot.title}”? It will not be sold.`, lot)
+    if (!(await app.ask(question, t`Withdraw`))) return
+    rostrum.choose(lot.id)
+    rostrum.learn(await app.http.manage(lot.id, 'cancel'))
   }
   return (
     <>

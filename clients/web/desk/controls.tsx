@@ -6,7 +6,6 @@ import { useLayoutEffect, useRef } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
 import { announcementLengthMax } from '../../../protocol/limits.ts'
-import { findTraits } from '../../../protocol/sales/sale-kinds.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { isEnded } from '../../core/index.ts'
 import { numberOf } from '../auction/sale-lots.ts'
@@ -51,20 +50,15 @@ function KeyButton(props: {
   readonly class?: string
   readonly whyDisabled?: WhyDisabled
   readonly stake?: Stake
-  /** Asked before the key is pressed. */
-  readonly confirm?: (() => Promise<boolean>) | undefined
 }): JSX.Element {
   const { clerk, keyName, label } = props
-  async function press(): Promise<void> {
-    if (props.confirm === undefined || (await props.confirm())) clerk.press(keyName)
-  }
   return (
     <Button
       class={`button ${props.class ?? ''}`}
       whyDisabled={props.whyDisabled}
       stake={props.stake}
       aria-keyshortcuts={keyName}
-      onPress={() => void press()}
+      onPress={() => clerk.press(keyName)}
     >
       <span>{label}</span>
       <span class="desk-key" aria-hidden="true">
@@ -97,13 +91,6 @@ export function Controls(props: ControlsProps): JSX.Element {
   const acts = (lot.live ? liveActs : timedActs)
     .filter((act) => entersBids || !bidActs.includes(act))
     .map((act) => (keyOfAct[act] === keyOfAct.resume && available.includes('resume') ? 'resume' : act))
-  const app = useApp()
-  const isSilent =
-    findTraits(findSection(rostrum.sale, lot.section) ?? rostrum.sale ?? {}).closing === 'together'
-  // The clock may bring the next lot to the desk while the question is open.
-  const confirmClose = async (): Promise<boolean> =>
-    (await app.ask(t`End the bidding on lot ${numberOf(lot)} before its time?`, t`Close now`)) &&
-    rostrum.lot.peek()?.id === lot.id
   // `Clerk` itself stops a room bid that crosses another, so a run of bids never waits.
   const findStake = (act: DeskAct): Stake => ({
     subject: act === 'hammer' || act === 'undo' ? `${lot.id} ${lot.highBidder} ${lot.price}` : lot.id,
@@ -123,7 +110,6 @@ export function Controls(props: ControlsProps): JSX.Element {
             class={`desk-${act} ${act === primary ? 'button-primary' : ''}`}
             whyDisabled={!available.includes(act) && explainUnavailable(keyOfAct[act], lot)}
             stake={findStake(act)}
-            confirm={act === 'hammer' && isSilent ? confirmClose : undefined}
           />
         ))}
       </fieldset>

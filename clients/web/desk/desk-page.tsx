@@ -55,8 +55,8 @@ export function DeskPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
 }
 
 function Desk({ sale, rostrum }: DeskProps): JSX.Element {
-  const { live, session } = useApp()
-  const clerk = useMemo(() => new Clerk(live.quickHttp, rostrum), [rostrum])
+  const { ask, live, session } = useApp()
+  const clerk = useMemo(() => new Clerk(live.quickHttp, rostrum, ask), [rostrum])
   const tabs = [
     ['console', t`Rostrum`],
     ['written', t`Written bids`],

@@ -19,6 +19,10 @@ const storageKey = 'martillo.desk.keys'
 export const fieldIds = { entry: 'desk-entry', announcement: 'desk-announcement', lot: 'desk-go' } as const
 const fieldOfKey: Readonly<Record<string, string>> = { m: fieldIds.announcement, g: fieldIds.lot }
 
+/** Whether the tap guard holds the key's button for what it would do. That the button has moved is no matter to a key. */
+const isGuarded = (key: string): boolean =>
+  document.querySelector(`.desk-acts [aria-keyshortcuts="${key}"][data-held="subject"]`) !== null
+
 function handleKey(event: KeyboardEvent, clerk: Clerk): void {
   if (event.ctrlKey || event.metaKey || event.altKey || !(event.target instanceof Element)) return
   const entry = document.getElementById(fieldIds.entry) as HTMLInputElement
@@ -36,7 +40,7 @@ function handleKey(event: KeyboardEvent, clerk: Clerk): void {
     if (event.target === entry && entry.selectionStart !== entry.value.length && /^(\d|Backspace)$/.test(key))
       return
     entry.focus({ preventScroll: true })
-    if (!event.repeat || key === 'Backspace') clerk.press(key)
+    if (!event.repeat || key === 'Backspace') clerk.press(key, isGuarded(key))
   } else if (event.target !== entry || key.length > 1) return
   event.preventDefault()
 }

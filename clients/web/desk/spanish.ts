@@ -46,6 +46,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'On the telephone': 'Por teléfono',
   Online: 'Por internet',
   Outbid: 'Superada',
+  'The lot has just changed, so nothing was sent. Check it and press again.':
+    'El lote acaba de cambiar, así que no se ha enviado nada. Compruébalo y vuelve a pulsar.',
   'Paddle or amount': 'Paleta o importe',
   'Paddle that bids {0}': 'Paleta que puja {0}',
   'paddle {0}': 'la paleta {0}',

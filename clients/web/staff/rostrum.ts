@@ -69,6 +69,10 @@ export class Rostrum {
     this.#arrange()
   }
 
+  isChosen(id: AuctionId): boolean {
+    return this.#chosen === id
+  }
+
   leave(): void {
     this.#visit.leave()
     this.#feed.leave()
