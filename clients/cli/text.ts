@@ -244,6 +244,7 @@ export function eventText(event: PublicEventFrame, lot: PricedLot): string {
       case 'auction_sold':
         return `sold to ${plain(event.winner)} for ${money(event.hammerPrice)}`
       case 'bid_retracted': {
+        if (event.renamed) return `the leader is now known as ${plain(event.bidder)}`
         const price = event.price === undefined ? 'no bid' : money(event.price)
         const what = event.seqs
           ? `bids removed (${event.seqs.length})`
@@ -251,7 +252,7 @@ export function eventText(event: PublicEventFrame, lot: PricedLot): string {
         return `${what}: ${price}, asking ${money(event.askingBid)}`
       }
       case 'lot_reopened':
-        return `reopened, closes ${momentText(event.closesAt)}`
+        return event.opensAt ? 'restored, and not open yet' : `reopened, closes ${momentText(event.closesAt)}`
       case 'auction_edited': {
         const reason = event.correction?.reason
         return `edited to version ${event.version}: ${plain(event.fields.join(', ') || 'private terms')}${reason ? ` (${plain(reason)})` : ''}`

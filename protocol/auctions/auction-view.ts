@@ -49,6 +49,10 @@ export const standing = z.strictObject({
     .literal(true)
     .exactOptional()
     .describe('The bidder has lowered a maximum on this lot, and cannot again. Not in the response to a bid'),
+  capped: z
+    .literal(true)
+    .exactOptional()
+    .describe("When the lot was called, the bidder's spending limit cut their maximum to `maxBid`"),
   corrected: z
     .strictObject({
       version: count

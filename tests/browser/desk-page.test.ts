@@ -294,38 +294,82 @@ test.runIf(here)(
   },
 )
 
-test.runIf(here)('ADVANCE3 and ADVANCE4 the desk follows advance bids, and removes them', async () => {
-  const sale = await openSale('live', { showsAdvanceBids: true })
-  const { ann, idOf, seller } = sale
-  const { desk, complaints, typeAhead } = await openDesk(sale)
-  for (const lot of [1, 2]) {
-    await ann.placeBid({ auctionId: idOf(lot), amount: 40_000, kind: 'max' })
-    await seller.send('POST', `/auctions/${idOf(lot)}/written-bid`, { paddle: 2, amount: 15_000 })
-  }
-  await desk.locator('.desk-order li', { hasText: 'Clock 2' }).getByText('from €160').waitFor()
+test.runIf(here)(
+  'ADVANCE3 and ADVANCE4 the desk follows advance bids, and the book waits for the call',
+  async () => {
+    const sale = await openSale('live', { showsAdvanceBids: true })
+    const { ann, idOf, seller } = sale
+    const { desk, complaints, typeAhead } = await openDesk(sale)
+    for (const lot of [1, 2]) {
+      await ann.placeBid({ auctionId: idOf(lot), amount: 40_000, kind: 'max' })
+      await seller.send('POST', `/auctions/${idOf(lot)}/written-bid`, { paddle: 2, amount: 15_000 })
+    }
+    await desk.locator('.desk-order li', { hasText: 'Clock 2' }).getByText('from €100').waitFor()
 
-  await desk.getByText('Written bids', { exact: true }).click()
-  await findButton(desk, 'Withdraw Lot 1, paddle 2').click()
-  await findButton(desk.getByRole('dialog'), 'Withdraw').click()
-  await waitForText(desk, 'This bid has already been placed. To take it back')
+    await desk.getByText('Written bids', { exact: true }).click()
+    await findButton(desk, 'Withdraw Lot 1, paddle 2').click()
+    await findButton(desk.getByRole('dialog'), 'Withdraw').click()
+    await findButton(desk, 'Withdraw Lot 1, paddle 2').waitFor({ state: 'detached' })
 
-  await desk.getByText('Rostrum', { exact: true }).click()
-  await findButton(desk, 'Remove bids…').click()
-  await desk.getByLabel('Whose bids').selectOption({ label: 'Paddle 2' })
-  await submitDialog(desk, { Reason: 'Cancelled by telephone' }, 'Remove the bids')
-  expect(await seller.auction(idOf(1))).toMatchObject({ status: 'scheduled', price: 10_000 })
+    // The price of lot 1 is no surprise, so the keys after its call count. The book changes that of lot 2.
+    await desk.reload()
+    await offers(desk, 'Open lot 1')
+    await typeAhead('nh')
+    await offers(desk, 'Open lot 2')
+    await typeAhead('nh')
+    await waitForText(desk, 'Not applied: H')
+    await desk.keyboard.press('Escape')
+    await desk.keyboard.press('h')
+    await expect.poll(sale.listPurchases).toEqual([
+      ['1', 10_000, 1],
+      ['2', 16_000, 1],
+    ])
+    expect(complaints).toEqual([])
+  },
+)
 
-  // The price of lot 2 is no surprise, so the keys after its call are not dropped.
-  await desk.reload()
-  await offers(desk, 'Open lot 1')
-  await desk.keyboard.type('nh')
-  await offers(desk, 'Open lot 2')
-  await typeAhead('nh')
-  await expect.poll(sale.listPurchases).toEqual([
-    ['1', 10_000, 1],
-    ['2', 16_000, 1],
-  ])
-  expect(complaints).toEqual([])
+test.runIf(here)(
+  'CLERK13 H asks what its button asks, and the desk stays on the lot that it ended',
+  async () => {
+    const { ann, saleId, seller, token } = await openSale()
+    const silent = await seller.createSale({ title: 'Baskets', mode: 'silent', closesAt: Date.now() + dayMs })
+    const ids = ['1', '2'].map((lot) => lotIdOf(silent.id, lot))
+    await ann.enterSale(silent.id)
+    for (const [at, auctionId] of ids.entries()) {
+      await seller.createLot(silent.id, { lot: `${at + 1}`, title: 'A basket', tags: [], openingBid: 10_000 })
+      await ann.placeBid({ auctionId, amount: 10_000 })
+    }
+    const listStatuses = () => Promise.all(ids.map(async (id) => (await seller.auction(id)).status))
+    const { desk, complaints } = await openDesk({ saleId, token })
+    await desk.goto(`${house.url}/#/desk/${silent.id}`)
+    await offers(desk, 'Sell to Paddle 1 for $100')
+
+    await desk.keyboard.press('h')
+    await waitForText(desk.getByRole('dialog'), 'End the bidding on lot 1 before its time?')
+    expect(await listStatuses()).toEqual(['open', 'open'])
+    await findButton(desk.getByRole('dialog'), 'Close now').click()
+    await offers(desk, 'Reopen lot 1')
+    await desk.keyboard.press('h')
+    await desk.locator('.desk-problem:not(:empty)').waitFor()
+    expect(await listStatuses()).toEqual(['sold', 'open'])
+    expect(complaints).toEqual([])
+  },
+)
+
+test.runIf(here)('CLERK13 H sells nothing to a bid that has only just appeared', async () => {
+  const sale = await openSale('live')
+  const { desk } = await openDesk(sale)
+  await desk.keyboard.type('nr')
+  await offers(desk, 'Hammer at €100')
+
+  await desk.evaluate(`new MutationObserver((_, observer) => {
+    if (!document.body.textContent.includes('Sell to Paddle 1')) return
+    observer.disconnect()
+    document.body.dispatchEvent(new KeyboardEvent('keydown', { key: 'h', bubbles: true }))
+  }).observe(document.body, { subtree: true, childList: true, characterData: true })`)
+  await sale.bidOnline(1, 11_000)
+  await waitForText(desk, 'The lot has just changed, so nothing was sent.')
+  expect(await sale.listPurchases()).toEqual([])
 })
 
 test.runIf(here)('ADVANCE2 a lot for the room alone invites no advance bid', async () => {

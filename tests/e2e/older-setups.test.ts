@@ -47,8 +47,9 @@ describe.each(versions)('the house with a past of %s', (version) => {
     expect(commissions).toEqual([10_000, 20_000])
 
     const lotPath = `/auctions/${kept.written.auctionId}`
-    const { price } = await ask(lotPath)
+    const { bidCount, highBidder, price } = await ask(lotPath)
+    await ask('/house', { features: 'all' })
     await ask(`${lotPath}/open`, {})
-    expect(await ask(lotPath)).toMatchObject({ status: 'open', price })
+    expect(await ask(lotPath)).toMatchObject({ status: 'open', bidCount, highBidder, price })
   })
 })

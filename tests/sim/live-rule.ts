@@ -18,12 +18,17 @@ export function listCallNotices(
   sale: ModelSale,
   called: ModelLot,
   later: readonly ModelLot[],
+  forgetsSkipped: boolean,
 ): (ModelLot | undefined)[] {
   const announced = called.opensAt < (sale.lastCallAt ?? 0) + saleBreakMs ? sale.announced : undefined
   sale.lastCallAt = called.opensAt
   const next = later.filter(({ status }) => status === 'scheduled').slice(0, 3)
   const nextIds = next.map(({ id }) => id)
-  const earlier = (announced ?? []).filter((id) => id !== called.id && !nextIds.includes(id))
+  const isSkipped = (id: string): boolean =>
+    forgetsSkipped && announced?.includes(called.id) === true && !later.some((lot) => lot.id === id)
+  const earlier = (announced ?? []).filter(
+    (id) => id !== called.id && !nextIds.includes(id) && !isSkipped(id),
+  )
   sale.announced = [...nextIds, ...earlier].slice(0, 9)
   return announced === undefined ? [undefined] : [called, ...next].filter(({ id }) => !announced.includes(id))
 }

@@ -106,9 +106,10 @@ export function applyEvent(view: AuctionView, event: PublicEventFrame): AuctionV
       return { ...moved, price, askingBid, bidCount, highBidder, reserve, buyNow }
     }
     case 'lot_reopened': {
-      const { askingBid, buyNow = null, closesAt } = event
+      const { askingBid, buyNow = null, closesAt, opensAt } = event
       const { atClose, hammerPrice, onPaper, winner, ...open } = moved
-      return { ...open, ...event.restored, status: 'open', closesAt, askingBid, buyNow }
+      const reopened = { ...open, ...event.restored, closesAt, askingBid, buyNow }
+      return opensAt ? { ...reopened, status: 'scheduled', opensAt } : { ...reopened, status: 'open' }
     }
     case 'auction_edited':
       return edited(moved, event)

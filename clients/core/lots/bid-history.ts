@@ -4,6 +4,7 @@
  * The `price` of a bid belongs to its `highBidder`. If that is not its `bidder`, a hidden maximum outbid the bidder at once,
  * and the amount that the bidder offered is not public.
  */
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { BidEntry } from '../../../protocol/http/http-answers.ts'
 import type { Amount } from '../../../protocol/money.ts'
 
@@ -48,6 +49,18 @@ export function listHistory(bids: readonly Bid[]): HistoryLine[] {
       { ...line, bidder: highBidder, kind: 'automatic', amount: price, ...removed },
     ]
   })
+}
+
+/** Gives the leading line the number that the leader's paddle has now. Earlier lines keep the numbers of their time. */
+export function nameLeadingLine(
+  lines: readonly HistoryLine[],
+  { atClose, highBidder, onPaper }: Pick<AuctionView, 'atClose' | 'highBidder' | 'onPaper'>,
+): HistoryLine[] {
+  const leading = atClose || onPaper ? undefined : lines.findLast(({ retracted }) => !retracted)
+  const isPaddle = leading?.kind !== 'outbid' && leading?.bidder.startsWith('paddle-')
+  return lines.map((line) =>
+    line === leading && isPaddle && highBidder ? { ...line, bidder: highBidder } : line,
+  )
 }
 
 /** Whether the price is below that of the last standing bid, as it is after two rivals are linked. */

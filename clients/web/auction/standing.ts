@@ -34,13 +34,14 @@ export function standingOf(state: LotState, callTime?: string): StandingLine | u
   if (isStale(state)) return staleLine(state)
   const amount = (minor: number): string => bidMoney(minor, auction)
   const { limit, orBetter } = wayInWords(auction)
-  const mine = you.maxBid === undefined ? '' : t`Your ${limit} is ${amount(you.maxBid)}.`
+  const capped = you.capped ? t` Your spending limit lowered it.` : ''
+  const mine = you.maxBid === undefined ? '' : t`Your ${limit} is ${amount(you.maxBid)}.` + capped
   const lead = auction.reserve === 'not_met' ? t`The reserve has not been met yet. ${mine}`.trim() : mine
   const isOutbid = auction.outcome?.type === 'outbid'
   const outbid: StandingLine = {
     tone: 'bad',
     title: t`You have been outbid`,
-    text: t`Bid ${amount(auction.askingBid)} ${orBetter} to regain the lead.`,
+    text: capped ? mine : t`Bid ${amount(auction.askingBid)} ${orBetter} to regain the lead.`,
   }
   switch (auction.status) {
     case 'sold':

@@ -917,6 +917,7 @@ export const spanish: Readonly<Record<string, string>> = {
     'La sala y las pujas por escrito compiten cuando sale el lote.',
   'Bids go in steps. Choose {0}.': 'Las pujas van por tramos. Elige {0}.',
   ' or ': ' o ',
+  ' Your spending limit lowered it.': ' Tu límite de gasto ha reducido ese importe.',
   'Open for advance bids': 'Se admiten pujas anticipadas',
   'You lead so far': 'Por ahora vas ganando',
 }

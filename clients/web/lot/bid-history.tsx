@@ -11,7 +11,12 @@ import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { areBidsSealed } from '../../../protocol/auctions/formats.ts'
 import { asBidOn } from '../../../protocol/auctions/lot-prices.ts'
 import { isEnded } from '../../core/lots/auction-state.ts'
-import { type HistoryLine, hasPriceFallen, listHistory } from '../../core/lots/bid-history.ts'
+import {
+  type HistoryLine,
+  hasPriceFallen,
+  listHistory,
+  nameLeadingLine,
+} from '../../core/lots/bid-history.ts'
 import { isOwnAlias, type LotState } from '../auction/lot-model.ts'
 import { labelBid, unitMoney } from '../base/bid-money.ts'
 import { ago } from '../base/countdown.ts'
@@ -53,7 +58,7 @@ export function BidHistory({
   const bids = history
     .slice(-count.value - bidsPerPress)
     .map(({ atMs, ...bid }) => ({ ...bid, serverTime: atMs }))
-  const lines = listHistory(bids).filter(({ seq }) => seq >= oldest)
+  const lines = nameLeadingLine(listHistory(bids), auction).filter(({ seq }) => seq >= oldest)
   // A corrected purchase changes the price, but not what was bid.
   const bidPrice = auction.atClose === undefined ? auction.price : auction.atClose.hammerPrice
   const { ages } = useTick(

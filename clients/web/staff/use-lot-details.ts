@@ -5,7 +5,7 @@ import type { DeskBody } from '../../../protocol/sales/live-sales.ts'
 import type { PaddlesBody } from '../../../protocol/sales/sale-answers.ts'
 import { ProblemError } from '../../core/index.ts'
 import { readDesk } from '../../core/live-sales.ts'
-import { type HistoryLine, listHistory } from '../../core/lots/bid-history.ts'
+import { type HistoryLine, listHistory, nameLeadingLine } from '../../core/lots/bid-history.ts'
 import { numberOf } from '../auction/sale-lots.ts'
 import { allPages } from '../base/all-pages.ts'
 import type { App } from '../base/app.ts'
@@ -78,7 +78,8 @@ async function readDetails(http: App['http'], saleId: SaleId, lot: AuctionView):
   ])
   const holders = new Map<string, Holder>(found)
   if (desk?.current && desk.auction.highBidder !== null) holders.set(desk.auction.highBidder, desk.current)
-  return { id: lot.id, desk, history: listHistory(page?.bids ?? []).reverse(), holders }
+  const history = nameLeadingLine(listHistory(page?.bids ?? []), desk?.auction ?? lot).reverse()
+  return { id: lot.id, desk, history, holders }
 }
 
 /** The result may be a moment older than `lot`, but never belongs to another lot. */

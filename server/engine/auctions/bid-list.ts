@@ -17,7 +17,7 @@ export class BidList {
       if (event.type === 'bid_placed') {
         this.bids.push(event)
         this.#standing.push(event)
-      } else if (event.type === 'bid_retracted') {
+      } else if (event.type === 'bid_retracted' && !event.renamed) {
         for (const { seq } of dropRetracted(this.#standing, event)) this.#retracted.add(seq)
         const last = this.#standing.at(-1)
         if (last !== undefined && last.price !== event.price)

@@ -56,7 +56,12 @@ function leadLot(model: Model, lot: ModelLot, sale: ModelSale, command: OfAuctio
       lot.status = 'open'
       startBidding(model, lot)
       if (lot.liveSale)
-        for (const about of listCallNotices(sale, lot, model.sales.after(lot) as ModelLot[]))
+        for (const about of listCallNotices(
+          sale,
+          lot,
+          model.sales.after(lot) as ModelLot[],
+          model.hasWaitingBook,
+        ))
           notify(model, (about ?? lot).owner, about)
       return undefined
     case 'reopen_lot':
@@ -121,19 +126,27 @@ function reopenLot(model: Model, lot: ModelLot, sale: ModelSale): Reply | undefi
     return { ok: false, code: 'over_limit' }
   }
   model.archive.reopened(lot)
-  if (model.correctsBids) lot.opensAt = Math.min(lot.opensAt, model.atMs)
+  const waits = model.hasWaitingBook && lot.opensAt > model.atMs
+  if (waits) lot.status = 'scheduled'
+  else if (model.correctsBids) lot.opensAt = Math.min(lot.opensAt, model.atMs)
   model.removal.reopened(lot.id)
-  sale.lastOver = undefined
+  if (!waits) sale.lastOver = undefined
   Object.assign(lot, { endedAt: undefined, hammerPrice: undefined, winner: undefined })
-  lot.closesAt = findClose(terms, model.atMs)
+  if (!waits) lot.closesAt = findClose(terms, model.atMs)
   lot.owner = pickOwner(model, lot.owner.id)
   lot.owner.lots.add(lot)
   const askingBid = twin.askingBid(lot)
   const buyNow = twin.offersBuyNow(lot) ? terms.buyNow : undefined
-  emit(model, lot, { type: 'lot_reopened', closesAt: lot.closesAt, askingBid, buyNow })
+  emit(model, lot, {
+    type: 'lot_reopened',
+    closesAt: lot.closesAt,
+    askingBid,
+    buyNow,
+    opensAt: waits ? lot.opensAt : undefined,
+  })
   const base = { seq: lot.seq, atMs: model.atMs }
   const number = lot.id.split(':')[1]
-  model.events.push({ type: 'lot_changed', saleId: sale.id, ...base, number, status: 'open' })
+  model.events.push({ type: 'lot_changed', saleId: sale.id, ...base, number, status: lot.status })
   const standing = lot.offers.filter(({ reachedAt }) => reachedAt > 0)
   for (const { bidder } of standing)
     emitPrivate(
@@ -161,7 +174,7 @@ function reopenLot(model: Model, lot: ModelLot, sale: ModelSale): Reply | undefi
   // End-of-auction notifications that are still pending no longer have to be published.
   model.outboxEntries = model.outboxEntries.filter((entry) => !entry.startsWith(`END_OF_AUCTION ${lot.id} `))
   for (const { bidder } of standing) model.outboxEntries.push(`REOPENED_AUCTION ${lot.id} ${bidder}`)
-  if (lot.left.size > 0) bidForAbsent(model, lot)
+  if (lot.left.size > 0 && !waits) bidForAbsent(model, lot)
   return undefined
 }
 

@@ -66,6 +66,7 @@ export abstract class Model {
   events: ReportedEvent[] = []
   followsStandings = false
   correctsBids = false
+  hasWaitingBook = false
   hasBooks = false
   hasAccounts = false
   hasWriteOffs = false

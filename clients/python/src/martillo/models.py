@@ -71,6 +71,7 @@ _AuctionView_you = TypedDict("_AuctionView_you", {
     "rank": "NotRequired[int]",
     "rankAt": "NotRequired[int]",
     "hasLowered": "NotRequired[Literal[True]]",
+    "capped": "NotRequired[Literal[True]]",
     "corrected": "NotRequired[_AuctionView_you_corrected]",
 })
 
@@ -4109,6 +4110,7 @@ _BuyerExportBody_bids = TypedDict("_BuyerExportBody_bids", {
     "rank": "NotRequired[int]",
     "rankAt": "NotRequired[int]",
     "hasLowered": "NotRequired[Literal[True]]",
+    "capped": "NotRequired[Literal[True]]",
     "corrected": "NotRequired[_AuctionView_you_corrected]",
     "auctionId": "str",
     "title": "str",
@@ -5300,6 +5302,7 @@ _StreamEvent9 = TypedDict("_StreamEvent9", {
     "reserve": "Literal['none', 'not_met', 'met']",
     "buyNow": "NotRequired[int]",
     "seqs": "NotRequired[list[int]]",
+    "renamed": "NotRequired[Literal[True]]",
 })
 
 _StreamEvent10 = TypedDict("_StreamEvent10", {
@@ -5326,6 +5329,7 @@ _StreamEvent11 = TypedDict("_StreamEvent11", {
     "askingBid": "int",
     "buyNow": "NotRequired[int]",
     "restored": "NotRequired[_StreamEvent11_restored]",
+    "opensAt": "NotRequired[int]",
 })
 
 _StreamEvent12_auction = TypedDict("_StreamEvent12_auction", {

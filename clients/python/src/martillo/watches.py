@@ -91,6 +91,8 @@ def apply_event(view: Frame, event: Frame) -> Frame:
         after.pop("onPaper", None)
         after.pop("atClose", None)
         after.update(event.get("restored", {}), status="open", buyNow=event.get("buyNow"))
+        if "opensAt" in event:
+            after.update(status="scheduled", opensAt=event["opensAt"])
     elif kind in ("auction_opened", "auction_resumed", "reveal_started"):
         after["status"] = "open"
         if kind == "reveal_started":

@@ -8,7 +8,7 @@ import type { AuctionView } from '../../../../protocol/auctions/auction-view.ts'
 import { readBidderName } from '../../../../protocol/auctions/bidder-names.ts'
 import { asBidOn } from '../../../../protocol/auctions/lot-prices.ts'
 import { isEnded } from '../../../core/index.ts'
-import { type HistoryLine, listHistory } from '../../../core/lots/bid-history.ts'
+import { type HistoryLine, listHistory, nameLeadingLine } from '../../../core/lots/bid-history.ts'
 import { isOwnAlias, isStale, type LotState } from '../../auction/lot-model.ts'
 import { t } from '../../base/text.ts'
 import { LotPrice } from '../../base/ui/money.tsx'
@@ -21,11 +21,11 @@ const bidsRead = 100
 const sourceWords = { room: t`Room`, telephone: t`Telephone` }
 
 /** A leader is not shown their own earlier bid as beaten, because a glance would take that for their standing. */
-function listLatestLines(state: LotState): HistoryLine[] {
+function listLatestLines(state: LotState, auction: AuctionView): HistoryLine[] {
   const isLeader = state.you.status === 'winning' || state.you.status === 'won'
   const bids = state.history.slice(-bidsRead).map(({ atMs, ...bid }) => ({ ...bid, serverTime: atMs }))
-  return listHistory(bids)
-    .filter(({ kind }) => kind !== 'raised')
+  const lines = listHistory(bids).filter(({ kind }) => kind !== 'raised')
+  return nameLeadingLine(lines, auction)
     .filter(({ bidder, kind, seq }) => !(isLeader && kind === 'outbid' && isOwnAlias(state, bidder, seq)))
     .slice(-linesShown)
     .reverse()
@@ -65,7 +65,7 @@ export function LatestBids({ state }: { readonly state: LotState }): JSX.Element
       )}
       {auction !== undefined && state.history.length > 0 && (
         <ol aria-labelledby="latest-bids-title">
-          {listLatestLines(state).map((line) => (
+          {listLatestLines(state, auction).map((line) => (
             <BidLine
               key={`${line.seq} ${line.kind}`}
               line={line}

@@ -70,6 +70,8 @@ export const standing = record('standing', {
   held: added(record('held', { quantity: count, total: count })),
   /** The bidder has used their one chance to lower a maximum. Replies to a bid omit it. */
   hasLowered: added(mark),
+  /** At the call, the bidder's limit cut the maximum to `maxBid`. Replies to a bid omit it. */
+  isCapped: added(mark),
 })
 export type Standing = ValueOf<typeof standing>
 

@@ -315,20 +315,29 @@ function end(context: ApplyContext, auction: Auction, status: AuctionStatus): vo
   stopClock(context, auction)
   auction.pausedAtMs = undefined
   context.state.auctions.end(auction, status, context.atMs)
-  recordWithdrawals(context, auction)
+  recordCuts(context, auction)
 }
 
-/** Call when an auction ends. A lot that is reopened lists the earlier withdrawals again at its next end. */
-function recordWithdrawals(context: ApplyContext, { bidders, id: auctionId }: Auction): void {
-  if (!context.state.ledger.isOpen) return
-  for (const bidder of bidders)
-    if (bidder.withdrawals !== undefined)
-      for (const afterSeq of bidder.withdrawals)
-        context.publish({
-          type: 'maximum_withdrawn',
-          auctionId,
-          atMs: context.atMs,
-          bidder: aliasOf(bidder),
-          afterSeq,
-        })
+/**
+ * Call when an auction ends. The ledger's size is public, so only now may it show that a maximum was withdrawn or capped. A lot
+ * that is reopened lists the earlier cuts again at its next end.
+ */
+function recordCuts(context: ApplyContext, { bidders, id: auctionId }: Auction): void {
+  const { atMs, state } = context
+  if (!state.ledger.isOpen) return
+
+  for (const row of bidders) {
+    const { id: bidderId, onLot, withdrawals = [] } = row
+    for (const afterSeq of withdrawals)
+      context.publish({ type: 'maximum_withdrawn', auctionId, atMs, bidder: aliasOf(row), afterSeq })
+    if (onLot?.capped !== undefined)
+      context.publish({
+        type: 'maximum_lowered',
+        auctionId,
+        atMs,
+        bidder: aliasOf(row),
+        bidderId,
+        ...onLot.capped,
+      })
+  }
 }

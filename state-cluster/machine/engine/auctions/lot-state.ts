@@ -33,19 +33,26 @@ const writtenBid = record('written bid', {
   order: count,
   by: id<SubjectId>(),
   atMs: count,
+  /**
+   * Set while the bid waits for the call beside advance bids. `placed` is an earlier, lower amount of it that already runs.
+   * Needs the feature `waiting_book`.
+   */
+  waiting: added(record('waiting bid', { placed: optional(count) })),
 })
+
+/** After the public event `afterSeq`, a leader lowered their maximum to `amount`. Needs the feature `timed_sales`. */
+export const lowering = record('lowered maximum', { afterSeq: count, amount: count })
+export type Lowering = ValueOf<typeof lowering>
 
 /** The extra state of a bidder on a lot. Needs the feature `sale_day`. */
 export const lotBidder = record('bidder on a lot', {
   /** The code of the public name (events.ts), if that is not the alias. */
   name: optional(count),
   written: optional(writtenBid),
+  /** At the call, the bidder's limit cut their maximum. Needs the feature `waiting_book`. */
+  capped: added(lowering),
 })
 export type LotBidder = ValueOf<typeof lotBidder>
-
-/** After the public event `afterSeq`, a leader lowered their maximum to `amount`. Needs the feature `timed_sales`. */
-export const lowering = record('lowered maximum', { afterSeq: count, amount: count })
-export type Lowering = ValueOf<typeof lowering>
 
 /** The state from before a buyer was named at the hammer or on paper. Reopening the lot restores it. */
 const namedBuyer = record('named buyer', {
@@ -58,6 +65,8 @@ const namedBuyer = record('named buyer', {
   /** The alias of the leader. */
   highBidder: optional(count),
   onPaper: optional(mark),
+  /** When the lot was due to open, if it was sold before that. Needs the feature `waiting_book`. */
+  opensAtMs: added(count),
 })
 
 const lastBid = record('last bid', {

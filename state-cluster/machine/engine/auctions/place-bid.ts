@@ -294,9 +294,10 @@ export function recordBid(
   }
 
   const { seq } = stamp(context, auction)
+  const keepsVersions = outcome.isAbsentee === true || isWithinOwnMaximum(context, auction, command, outcome)
   const bidder = recordMaximum(context, auction, command, outcome.maxBid, seq)
   // An absentee bid keeps the versions under which it was left.
-  if (outcome.isAbsentee !== true) bidder.binding = currentVersions(context.state, auction)
+  if (!keepsVersions) bidder.binding = currentVersions(context.state, auction)
   if (lot !== undefined) nameBidder(context.state, bidder)
   context.state.buyers.noteBid(bidder.id)
   context.state.changes.touch(bidder)
@@ -311,6 +312,21 @@ export function recordBid(
 
   // The event comes last, because it describes the auction after the bid.
   return publishBid(context, auction, command, outcome, bidder, seq)
+}
+
+/** Whether a clerk bids from the book for the leader, and no further than their maximum. That must not change their charges. */
+function isWithinOwnMaximum(
+  { state }: ApplyContext,
+  { highBidder }: Auction,
+  { subject }: PlaceBid | BuyNow,
+  { maxBid, via }: BidOutcome,
+): boolean {
+  return (
+    via === 'book' &&
+    highBidder?.id === subject &&
+    highBidder.maxBid === maxBid &&
+    state.group.has('waiting_book')
+  )
 }
 
 /** Sets the bidder's maximum, and returns the bidder. A first bid adds the bidder to the auction. */

@@ -74,6 +74,7 @@ export function standingAt(state: DomainState, bidder: Bidder): Standing {
     ...state.office.correctStanding(state, auction, bidder.id, withUnits(state, bidder)),
     ...(corrected && { corrected }),
     ...(hasPartyLowered(state, auction, bidder.id) && { hasLowered: true as const }),
+    ...(hasBid(bidder) && bidder.onLot?.capped?.amount === bidder.maxBid && { isCapped: true as const }),
   }
   const rank = auction.status === 'cancelled' ? undefined : rankOf(auction, bidder)
   if (rank === undefined) return standing

@@ -23,6 +23,7 @@ import { acceptedReply, refuseUnlessTakesMaximum } from './place-bid.ts'
 import { withdrawBidRequest } from './requests.ts'
 import { takesAbsenteeBids, withdrawAbsenteeBid } from './sales/absentee-bids.ts'
 import { noteClaims } from './sales/bidder-checks.ts'
+import { dropBookEntry, findRunningAmount, hasWaitingBook } from './sales/live/book-entries.ts'
 import { findOwnRow, findWrittenRow } from './sales/party.ts'
 import { takeBack } from './sealed-bids.ts'
 import { askingBidAt, isBeyond } from './visibility.ts'
@@ -64,26 +65,32 @@ function withdrawMaximum(context: ApplyContext, bidder: Bidder): Reply {
 
 /**
  * Takes a written bid off the book, or the clerk would be asked to place it again. It goes whatever its amount, so that the
- * book says nothing about the new maximum.
+ * book says nothing about the new maximum. A bid that waits for the call is no part of the maximum, and stays.
  */
 function dropWrittenBid(state: DomainState, { auction, id }: Bidder): void {
   const row = findWrittenRow(state, auction, id)
   if (row?.onLot?.written?.kind !== 'written') return
+  if (hasWaitingBook(state, auction) && findRunningAmount(state, row) === undefined) return
 
-  const { written: _, ...rest } = row.onLot
-  row.onLot = rest
-  state.changes.touch(row)
+  dropBookEntry(state, row)
   state.changes.touchQuietly(auction)
 }
 
-/** Cuts the leader's maximum to `maxBid`, which must cover the price. Nothing that other bidders can see changes. */
+/** Cuts the leader's maximum at their own wish, and replies to them. */
 export function cutMaximum({ atMs, state }: ApplyContext, bidder: Bidder, maxBid: Amount): Reply {
   const { auction } = bidder
-  const { lot } = auction
   const price = auction.price as Amount
+  setMaximum(state, bidder, maxBid)
+  if (state.group.has('advance_bids')) dropWrittenBid(state, bidder)
+  return acceptedReply(auction, { bidder, seq: bidder.maxSeq, price, askingBid: askingBidAt(auction, atMs) })
+}
+
+/** Lowers the leader's maximum to `maxBid`, which must cover the price. Nothing that other bidders can see changes. */
+export function setMaximum(state: DomainState, bidder: Bidder, maxBid: Amount): void {
+  const { auction } = bidder
+  const { lot } = auction
   bidder.maxBid = maxBid
   state.changes.touch(bidder)
-  if (state.group.has('advance_bids')) dropWrittenBid(state, bidder)
 
   // Retracting the bidder's last bid must not bring back an earlier maximum beyond this one.
   if (
@@ -95,5 +102,4 @@ export function cutMaximum({ atMs, state }: ApplyContext, bidder: Bidder, maxBid
     state.changes.touchQuietly(auction)
   }
   noteClaims(state, auction, bidder)
-  return acceptedReply(auction, { bidder, seq: bidder.maxSeq, price, askingBid: askingBidAt(auction, atMs) })
 }

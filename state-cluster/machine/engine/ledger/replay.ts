@@ -155,7 +155,7 @@ class Replay implements AuctionFacts {
         // The extension after a correction counts against the limit of the soft close (SOFT4).
         if (next?.type === 'auction_extended' && next.reason === 'soft_close' && next.atMs === event.atMs)
           this.softExtensions += 1
-        return this.retract(event)
+        return event.renamed ? this.rename(event) : this.retract(event)
       case 'auction_edited':
         return this.edit(event)
       case 'bids_opened':
@@ -173,7 +173,7 @@ class Replay implements AuctionFacts {
         this.status = 'cancelled'
         return this.byAct('cancel_auction', event)
       case 'lot_reopened':
-        this.status = 'open'
+        this.status = event.opensAt === undefined ? 'open' : 'scheduled'
         this.bought = undefined
         return this.byAct('reopen_lot', event)
       case 'auction_opened':
@@ -283,7 +283,8 @@ class Replay implements AuctionFacts {
     if (!isAbsentee) this.absenteeBidsAt = undefined
     const bound = event.version ?? 1
     const current = this.recorded.version ?? 1
-    if (isAbsentee ? bound > current : bound !== current)
+    const mayBeOlder = isAbsentee || (event.via === 'book' && this.highBidder?.id === id)
+    if (mayBeOlder ? bound > current : bound !== current)
       return `a bid on version ${bound} while version ${current} applied (PROOF2)`
     if (event.via === 'book' && event.secret.kind === 'exact' && !this.hasAct('execute_written_bid', event))
       return 'a plain bid from the book without an act that says who placed it (LIVE14)'
@@ -347,6 +348,19 @@ class Replay implements AuctionFacts {
     this.softExtensions += 1
     const isExtended = next === undefined || (next.type === 'auction_extended' && next.closesAt === closesAt)
     return isExtended ? undefined : 'a bid near the close did not extend it as the terms say (SOFT1)'
+  }
+
+  /** The leader stays the same person, whose paddle has a new number (LIVE3). */
+  private rename(event: EventOf<'bid_retracted'>): Fault {
+    const { highBidder } = this
+    const isPaddle = (alias: string): boolean => alias.startsWith('paddle-')
+    if (highBidder === undefined || !isPaddle(highBidder.alias) || !isPaddle(event.bidder))
+      return 'a new number for a leader who has no paddle (LIVE3)'
+    if (event.seqs?.length !== 0 || event.movedTo !== undefined)
+      return 'a new number that changes bids (LIVE3)'
+
+    highBidder.alias = event.bidder
+    return this.standsAs(event)
   }
 
   private retract(event: EventOf<'bid_retracted'>): Fault {

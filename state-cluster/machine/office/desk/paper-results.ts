@@ -107,11 +107,12 @@ function endOnPaper(
     refuseLower(command, buyerId, price, highBidder && !isUnnamed(highBidder) ? highBidder.id : undefined) ??
     refusePrice(context.state, auction, buyerId, amount)
   if (refusal !== undefined) return refusal
+  const opensAtMs = auction.status === 'scheduled' ? auction.opensAtMs : undefined
   // Only a lot that has opened can be reopened, which is how a mistake is undone.
   auction.opensAtMs = Math.min(auction.opensAtMs, context.atMs)
   noteReserve(context, auction, amount, command)
   const holdsWin = command.holdsWin === true
-  sellToNamed(context, auction, buyerId, amount, { holdsWin, onPaper: true })
+  sellToNamed(context, auction, buyerId, amount, { holdsWin, onPaper: true, opensAtMs })
   const book =
     context.state.group.has('outside_checks') && context.state.books.isReady
       ? bookOf(context, auction)

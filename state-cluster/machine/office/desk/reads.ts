@@ -71,7 +71,7 @@ function listWritten(sale: Sale, { bidders, id: auctionId, terms: { title } }: A
       return holder && onLot?.written ? [{ auctionId, title, holder, ...onLot.written }] : []
     })
     .sort((one, other) => one.order - other.order)
-    .map(({ order: _, ...bid }) => bid)
+    .map(({ order: _order, waiting: _waiting, ...bid }) => bid)
 }
 
 /** Describes the lot's current purchase, or its leading bid if there is no purchase. */

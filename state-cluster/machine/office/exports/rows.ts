@@ -148,6 +148,8 @@ function listAllowances(event: StreamEvent, { books }: DomainState): TableRecord
 
 function bidOf(event: StreamEvent, { auctions }: DomainState): TableRecord<'bids'> | undefined {
   if (event.type !== 'bid_placed' && event.type !== 'bid_retracted') return undefined
+  if (event.type === 'bid_retracted' && event.renamed) return undefined
+
   const secret = event.type === 'bid_placed' ? event.secret : undefined
   const terms = auctions.get(event.auctionId)?.terms
   return {

@@ -8,6 +8,7 @@
 import { computeLotTotal } from '../../../../protocol/auctions/multiplier.ts'
 import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import type { DomainState } from '../../core/domain.ts'
+import { listOpenLots } from '../../engine/auctions/sales/live/leader-name.ts'
 import type { Paddle } from '../../engine/auctions/sales/sales.ts'
 import { type Book, isLive } from '../billing/book.ts'
 import { cardsOf, heldOf } from '../billing/cards/records.ts'
@@ -17,7 +18,7 @@ import { findInvoicing } from '../billing/invoices/follow.ts'
 import { listFunds, type Origin } from '../billing/invoices/funds.ts'
 import { freeDepositOf, invoicesOf } from '../billing/invoices/invoice.ts'
 import { sumGross, sumOf } from '../billing/invoices/shares.ts'
-import { countPublicBidders, listOpenLots } from './link-paddles.ts'
+import { countPublicBidders } from './link-paddles.ts'
 import { type Charge, isPurchase, listCharges } from './move-charges.ts'
 
 export interface Holding {

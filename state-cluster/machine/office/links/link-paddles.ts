@@ -19,6 +19,7 @@ import { hasBid } from '../../engine/auctions/last-bid.ts'
 import { isPastClose } from '../../engine/auctions/lifecycle.ts'
 import { limitOf, publicExposureOf, refuseBlocked } from '../../engine/auctions/sales/bidder-checks.ts'
 import { disclosureOf, join } from '../../engine/auctions/sales/joining.ts'
+import { followNumbers, listOpenLots } from '../../engine/auctions/sales/live/leader-name.ts'
 import { isUnnamedId } from '../../engine/auctions/sales/live/names.ts'
 import { createPaddle, startCounting, takeNextNumber } from '../../engine/auctions/sales/paddles.ts'
 import { isLedBy, type Paddle, type Sale } from '../../engine/auctions/sales/sales.ts'
@@ -46,9 +47,6 @@ const replayedMax = 100_000
 const unchanged: Reply = { ok: true, type: 'purchases_changed', voided: [], created: [] }
 
 /** Sorted, because a restored replica holds the claims in another order. */
-export const listOpenLots = (paddles: readonly Paddle[]): Auction[] =>
-  [...new Set(paddles.flatMap(({ claims }) => [...claims.keys()]))].sort((x, y) => x.ordinal - y.ordinal)
-
 export const countPublicBidders = (lot: Auction, paddles: readonly Paddle[]): number =>
   lot.format.isSealed
     ? 0
@@ -119,6 +117,7 @@ function regroupLots(
   const ids = members.map(({ bidderId }) => bidderId)
   for (const lot of listOpenLots(members))
     if (!isPastClose(lot, context.atMs)) regroupBids(context, lot, ids, command)
+  followNumbers(context, members)
 }
 
 /** Gives the record that stays whatever the other one had been granted, or had agreed to. */

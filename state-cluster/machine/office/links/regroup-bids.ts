@@ -5,7 +5,7 @@
  * Source: docs/internals/spec.md COUPLE3, COUPLE5.
  */
 import type { RequestId, SubjectId } from '../../../../protocol/ids.ts'
-import type { ApplyContext } from '../../core/domain.ts'
+import type { ApplyContext, DomainState } from '../../core/domain.ts'
 import type { Auction, Bidder } from '../../engine/auctions/auction.ts'
 import {
   findPlacer,
@@ -23,6 +23,11 @@ import { hasBid } from '../../engine/auctions/last-bid.ts'
 import { softCloseAfterCorrection } from '../../engine/auctions/lifecycle.ts'
 import { publishPrivate } from '../../engine/auctions/publish.ts'
 import { withdrawAbsenteeBid } from '../../engine/auctions/sales/absentee-bids.ts'
+import {
+  dropBookEntry,
+  findRunningAmount,
+  markWaiting,
+} from '../../engine/auctions/sales/live/book-entries.ts'
 import { findBiddingId, findOwnRow, listPartyIds } from '../../engine/auctions/sales/party.ts'
 import { takeBack } from '../../engine/auctions/sealed-bids.ts'
 import { askingBidAt } from '../../engine/auctions/visibility.ts'
@@ -34,7 +39,7 @@ interface Actor {
   readonly operator: boolean
 }
 
-/** Keeps the highest of a party's sealed or absentee bids, and of its written bids. Nothing that others see changes. */
+/** Keeps the highest of a party's sealed or absentee bids, and one entry of the book. Nothing that others see changes. */
 function dropLowerHiddenBids(context: ApplyContext, auction: Auction, rows: readonly Bidder[]): void {
   const hidden = rows
     .filter(({ order }) => order > 0)
@@ -44,14 +49,21 @@ function dropLowerHiddenBids(context: ApplyContext, auction: Auction, rows: read
     else withdrawAbsenteeBid(context, auction, row)
     forgetLastRequest(context.state, row)
   }
-  const written = rows.flatMap((row) =>
-    row.onLot?.written ? [{ row, amount: 0, ...row.onLot.written }] : [],
-  )
-  for (const { row } of written.sort((x, y) => y.amount - x.amount || x.order - y.order).slice(1)) {
-    const { written: _, ...rest } = row.onLot ?? {}
-    row.onLot = rest
-    context.state.changes.touch(row)
-  }
+  keepOneBookEntry(context.state, rows)
+}
+
+/** Keeps the highest entry. If a written bid already runs, the book must go on showing that, so a telephone line gives way. */
+function keepOneBookEntry(state: DomainState, rows: readonly Bidder[]): void {
+  const entries = rows
+    .flatMap((row) => (row.onLot?.written ? [{ row, amount: 0, ...row.onLot.written }] : []))
+    .sort((x, y) => y.amount - x.amount || x.order - y.order)
+  const running = state.group.has('waiting_book')
+    ? rows.flatMap((row) => findRunningAmount(state, row) ?? [])
+    : []
+
+  const kept = entries.find(({ kind }) => running.length === 0 || kind === 'written')
+  if (kept?.waiting && running.length > 0) markWaiting(state, kept.row, Math.max(...running))
+  for (const entry of entries) if (entry !== kept) dropBookEntry(state, entry.row)
 }
 
 /** Gives `moved` to the person who placed `to`, and returns all the bids as they count afterwards. */

@@ -18,6 +18,7 @@ import {
   planHandOver,
 } from '../../engine/auctions/corrections/hand-over-lead.ts'
 import { refuseStranger } from '../../engine/auctions/sales/bidder-checks.ts'
+import { followNumbers } from '../../engine/auctions/sales/live/leader-name.ts'
 import { startCounting } from '../../engine/auctions/sales/paddles.ts'
 import type { Paddle } from '../../engine/auctions/sales/sales.ts'
 import { publishStaffAct } from '../../engine/house/acts.ts'
@@ -101,6 +102,7 @@ export const swapPaddlesCommand = declareBookCommand('swap_paddles', 546, {
       tellParty(context, 'PADDLE_SWAPPED', paddle.party)
     }
     for (const handOver of handOvers) handOverLead(context, handOver, command)
+    followNumbers(context, pair)
     const why = { by, reason: 'Two paddles were mixed up' }
     const changes = entries.flatMap((entry) => {
       if (entry.kind !== 'purchase') return []

@@ -22,9 +22,10 @@ import { manageLot } from '../sales/auctioneer.ts'
 import { refuseStranger } from '../sales/bidder-checks.ts'
 import { conditions, managed } from '../sales/commands.ts'
 import { takesAdvanceBids } from '../sales/live/advance-bids.ts'
+import { dropBookEntry } from '../sales/live/book-entries.ts'
 import { refuseUnlessRunning } from '../sales/live/hammer.ts'
 import { isUnnamedId } from '../sales/live/names.ts'
-import { findBiddingId } from '../sales/party.ts'
+import { findBiddingId, findWrittenRow } from '../sales/party.ts'
 import { declareStaffCommand } from '../sales/staff-command.ts'
 import { takeBack } from '../sealed-bids.ts'
 import { keepBids, resolveBids, type StandingBid } from './standing-bids.ts'
@@ -94,6 +95,7 @@ function removeWhere(
   const bids = readBids(context, auction)
   if ('ok' in bids) return bids
   let struck = bids.filter(isRemoved)
+  const passedOver: SubjectId[] = []
   if (struck.length === 0) return refuse('no_bid')
   let kept = keepBids(bids, (bid) => !isRemoved(bid))
   let resolved = resolveBids(auction, kept)
@@ -102,11 +104,17 @@ function removeWhere(
     if (id === undefined || id === before?.id || isUnnamedId(id)) break
     if (refuseStranger(state, auction, id) === undefined && !isLeadOverLimit(state, auction, resolved)) break
     context.searched(kept.length)
+    passedOver.push(id)
     struck = [...struck, ...kept.filter(({ bidderId }) => bidderId === id)]
     kept = keepBids(kept, ({ bidderId }) => bidderId !== id)
     resolved = resolveBids(auction, kept)
   }
   const bidders = strikeBids(context, auction, struck, resolved)
+  // They are told that their bids were removed, so the call must not bid for them again.
+  for (const id of state.group.has('waiting_book') ? passedOver : []) {
+    const row = findWrittenRow(state, auction, id)
+    if (row?.onLot?.written?.kind === 'written') dropBookEntry(state, row)
+  }
   const seqs = struck.map(({ seq }) => seq).sort((one, other) => one - other)
   publishRetraction(context, bidders[0] as Bidder, before, seqs)
   softCloseAfterCorrection(context, auction, { highBidder: before, price })

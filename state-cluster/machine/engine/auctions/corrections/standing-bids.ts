@@ -41,7 +41,7 @@ interface Rules {
 const weakerOf = ({ direction }: Format, one: Amount, other: Amount): Amount =>
   direction === 'rising' ? Math.min(one, other) : Math.max(one, other)
 
-const beforeBids = ({ terms }: Rules): AuctionFacts => ({
+export const beforeBids = ({ terms }: Rules): AuctionFacts => ({
   terms,
   bidders: [],
   clock: undefined,
@@ -118,7 +118,8 @@ export function listStandingBids(
 
     // An edit can make a lot wait for its call again, as when a new lot takes the number of a withdrawn one.
     if (event.type === 'auction_edited') isAdvance = event.auction.status === 'scheduled'
-    else if (event.type === 'auction_opened' || event.type === 'lot_reopened') isAdvance = false
+    else if (event.type === 'lot_reopened') isAdvance = event.opensAt !== undefined
+    else if (event.type === 'auction_opened') isAdvance = false
 
     const shown = event.type === 'auction_edited' ? event.auction : event
     if ('askingBid' in shown) asked = shown.askingBid ?? asked

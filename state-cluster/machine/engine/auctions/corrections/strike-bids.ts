@@ -12,6 +12,7 @@ import { type Auction, aliasOf, type Bidder, isUnnamed } from '../auction.ts'
 import { softCloseAfterCorrection } from '../lifecycle.ts'
 import { notify, publishPrivate, stamp } from '../publish.ts'
 import { exceedsLimitOnRestore, noteClaims } from '../sales/bidder-checks.ts'
+import { renameLeader } from '../sales/live/leader-name.ts'
 import { askingBidAt, offeredBuyNow, visibleReserve } from '../visibility.ts'
 import {
   type BidMove,
@@ -24,8 +25,9 @@ import {
 
 export function listMaximumCuts({ bidders }: Auction): Map<number, MaximumCut> {
   const cuts = new Map<number, MaximumCut>()
-  for (const { id: bidderId, lowered, withdrawals = [] } of bidders) {
-    if (lowered !== undefined) cuts.set(lowered.afterSeq, { bidderId, amount: lowered.amount })
+  for (const { id: bidderId, lowered, onLot, withdrawals = [] } of bidders) {
+    for (const cut of [onLot?.capped, lowered])
+      if (cut !== undefined) cuts.set(cut.afterSeq, { bidderId, amount: cut.amount })
     // A withdrawal after the same event goes further, so it replaces the lowering.
     for (const seq of withdrawals) cuts.set(seq, { bidderId })
   }
@@ -143,6 +145,7 @@ export function publishRetraction(
     ...(seqs && { seqs }),
     ...move,
   })
+  renameLeader(context, auction)
   if (context.state.group.has('own_records')) notify(context, 'STANDING_CHANGED', auction)
   if (highBidder === before || price === undefined || !context.state.group.has('corrections')) return
   if (highBidder && !isUnnamed(highBidder)) publishPrivate(context, 'leading', highBidder, price, askingBid)

@@ -29,8 +29,8 @@ import { noteClaims } from '../sales/bidder-checks.ts'
 import { editDraftLot, findDraftSale } from '../sales/drafts/draft-lots.ts'
 import { editPrivate, refusePrivate } from '../sales/drafts/private-fields.ts'
 import { tellSale } from '../sales/follow-lot.ts'
-import { takesAdvanceBids } from '../sales/live/advance-bids.ts'
-import { placeLowWrittenBids } from '../sales/live/execute-written-bid.ts'
+import { hasWaitingBook, keepBookWaiting } from '../sales/live/book-entries.ts'
+import { placeReachedBids } from '../sales/live/earlier-written-bids.ts'
 import { placeAbsenteeBids } from '../sales/opening-bids.ts'
 import { makeRoom } from '../sales/schedule.ts'
 import { findTurn, setTurn } from '../sales/turns.ts'
@@ -110,6 +110,7 @@ export function applyEdit(
   const { closesAtMs: oldCloseMs, status, terms: old } = auction
   const fields = publicFields(auction, plan)
   const version = old.version + 1
+  const hadWaitingBook = hasWaitingBook(state, auction)
   const mayConcernBidders = isLocked(auction) || mayHaveHiddenBids(auction) || reason !== undefined
   const correction: Correction | undefined =
     fields.length > 0 && mayConcernBidders && !plan.undoesInterruption
@@ -156,9 +157,8 @@ export function applyEdit(
   const sale = state.sales.ofLot(auction)
   if (sale !== undefined && auction.status !== status) tellSale(context, auction, sale)
 
-  // A written bid that a lowered opening bid has reached must not wait while weaker advance bids take the lead.
-  if (takesAdvanceBids(state, auction))
-    placeLowWrittenBids(context, auction, plan.terms.openingBid, oldOpeningBid)
+  if (hadWaitingBook) keepBookWaiting(state, auction, oldOpeningBid)
+  else placeReachedBids(context, auction, oldOpeningBid)
 
   if (!plan.fields.includes('opensAt') || plan.opensAtMs > atMs) return
   open(context, auction)

@@ -31,8 +31,11 @@ import { managingRequest } from '../requests.ts'
 import { isBeyond } from '../visibility.ts'
 import { exceedsLimitOnRestore, noteClaims } from './bidder-checks.ts'
 import { conditions, managed } from './commands.ts'
+import { hasWaitingBook } from './live/book-entries.ts'
+import { callBook } from './live/call-book.ts'
 import { queueCallNotices } from './live/call-notices.ts'
 import { placeLowWrittenBids } from './live/execute-written-bid.ts'
+import { renameLeader } from './live/leader-name.ts'
 import { unnamedIds } from './live/names.ts'
 import { placeAbsenteeBids } from './opening-bids.ts'
 import { findOwnRow } from './party.ts'
@@ -73,11 +76,15 @@ function refuseUnlessOpen({ atMs }: ApplyContext, auction: Auction): Rejected | 
 export function openLot(context: ApplyContext, command: OpenLot): Reply {
   return manageLot(context, command, (auction) => {
     if (auction.status !== 'scheduled') return refuse('state_changed')
+    const hasBook = hasWaitingBook(context.state, auction)
     auction.opensAtMs = context.atMs
     auction.closesAtMs = closeAfterRestart(context, auction)
     makeRoom(context, auction)
     open(context, auction)
-    placeAbsenteeBids(context, auction)
+    if (hasBook) callBook(context, auction)
+    else placeAbsenteeBids(context, auction)
+    // The leader's paddle may have changed before the feature `waiting_book` was on.
+    renameLeader(context, auction)
     return undefined
   })
 }

@@ -12,6 +12,7 @@ import {
   count,
   id,
   list,
+  mark,
   optional,
   type RecordOf,
   record,
@@ -66,10 +67,12 @@ const bidRetracted = lotEvent('bid_retracted', 112, {
   /** After a link or its undoing: these bids now count for whoever placed the bid `movedTo`. `seqs` is then empty. */
   movedSeqs: added(list(count)),
   movedTo: added(count),
+  /** Only the leader's public name has changed. `seqs` is then empty. Needs the feature `waiting_book`. */
+  renamed: added(mark),
 })
 const askingBidSet = lotEvent('asking_bid_set', 113, { askingBid: count })
 
-/** The lot's end was undone. The lot is open again with its previous bids. */
+/** The lot's end was undone. The lot is for sale again with its previous bids. */
 const lotReopened = lotEvent('lot_reopened', 116, {
   closesAt: count,
   askingBid: count,
@@ -77,6 +80,8 @@ const lotReopened = lotEvent('lot_reopened', 116, {
   buyNow: optional(count),
   /** The price and the leader, if the buyer had been named at the hammer or on paper. */
   restored: added(record('restored lead', { price: optional(count), highBidder: optional(alias) })),
+  /** Set if the lot had never opened, and so is scheduled again. Needs the feature `waiting_book`. */
+  opensAt: added(count),
 })
 /** Tells a bidder that it leads a lot, after the lot reopens or its absentee bids are placed. */
 const leading = accountEvent('leading', 117, atPrice)

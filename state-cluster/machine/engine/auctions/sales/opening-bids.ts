@@ -13,13 +13,14 @@ import { pickMultiplier } from '../../../../../protocol/auctions/multiplier.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
 import type { ApplyContext } from '../../../core/domain.ts'
 import type { Auction, Bidder } from '../auction.ts'
+import type { AuctionFacts } from '../formats/format.ts'
 import { placeBid } from '../place-bid.ts'
 import { publishPrivate } from '../publish.ts'
 import { askingBidAt } from '../visibility.ts'
 import { absenteeRequestId } from './absentee-bids.ts'
 import { capToLimit, noteClaims } from './bidder-checks.ts'
 
-interface AbsenteeBid {
+export interface AbsenteeBid {
   readonly bidder: Bidder
   readonly amount: Amount
 }
@@ -42,9 +43,9 @@ function pickAbsenteeBid(bidder: Bidder, mayWait: boolean): (AbsenteeBid & { rea
 
 /** Call after `auction_opened` or `lot_reopened`. */
 export function placeAbsenteeBids(context: ApplyContext, auction: Auction): void {
-  const { id: auctionId, lot, terms } = auction
+  const { lot } = auction
   if (lot?.left === undefined) return
-  const { atMs, state } = context
+  const { state } = context
   const bids = auction.bidders
     .flatMap((bidder) => pickAbsenteeBid(bidder, state.group.has('corrections')))
     .sort((x, y) => x.order - y.order)
@@ -61,16 +62,39 @@ export function placeAbsenteeBids(context: ApplyContext, auction: Auction): void
   }
   noteClaims(state, auction, ...bidders)
   const isTogether = state.group.has('first_run_fixes')
-  for (const { amount, bidder } of isTogether ? arrangeBids(context, auction, bids) : bids) {
-    const requestId = absenteeRequestId(bidder.alias)
-    const bid = { type: 'place_bid', subject: bidder.id, requestId, auctionId, amount, kind: 'max' } as const
-    if (placeBid(context, { ...bid, seen: pickMultiplier(terms) }, isTogether ? 'absentee' : 'bidder').ok)
-      continue
-    publishPrivate(context, 'outbid', bidder, auction.price ?? terms.openingBid, askingBidAt(auction, atMs))
-  }
+  for (const { amount, bidder } of isTogether ? arrangeBids(context, auction, bids) : bids)
+    placeAbsenteeBid(context, bidder, amount, isTogether ? 'absentee' : 'bidder')
+  tellLeader(context, auction)
+}
+
+/** A bidder whose bid is refused is told that they do not lead. */
+export function placeAbsenteeBid(
+  context: ApplyContext,
+  bidder: Bidder,
+  amount: Amount,
+  origin: 'absentee' | 'bidder',
+): void {
+  const { auction } = bidder
+  const { id: auctionId, terms } = auction
+  const requestId = absenteeRequestId(bidder.alias)
+  const bid = { type: 'place_bid', subject: bidder.id, requestId, auctionId, amount, kind: 'max' } as const
+  const isPlaced = placeBid(context, { ...bid, seen: pickMultiplier(terms) }, origin).ok
+
+  const keepsLead = bidder === auction.highBidder && context.state.group.has('waiting_book')
+  if (isPlaced || keepsLead) return
+  publishPrivate(
+    context,
+    'outbid',
+    bidder,
+    auction.price ?? terms.openingBid,
+    askingBidAt(auction, context.atMs),
+  )
+}
+
+export function tellLeader(context: ApplyContext, auction: Auction): void {
   const { highBidder, price } = auction
   if (highBidder !== undefined && price !== undefined)
-    publishPrivate(context, 'leading', highBidder, price, askingBidAt(auction, atMs))
+    publishPrivate(context, 'leading', highBidder, price, askingBidAt(auction, context.atMs))
 }
 
 /**
@@ -78,15 +102,16 @@ export function placeAbsenteeBids(context: ApplyContext, auction: Auction): void
  * placed first keeps the lead. On a ladder, different amounts can count as the same rung, so the higher amount goes first.
  * The sort is stable, which keeps equal amounts in the order in which they were left.
  */
-function arrangeBids(
+export function arrangeBids(
   { atMs, state }: ApplyContext,
   auction: Auction,
   bids: readonly AbsenteeBid[],
-): readonly AbsenteeBid[] {
+  withoutBids: AuctionFacts = auction,
+): readonly (AbsenteeBid & { readonly counted: Amount })[] {
   return bids
     .map(({ amount: maximum, bidder }) => {
       const amount = capToLimit(state, auction, bidder.id, maximum)
-      const alone = auction.format.decideBid(auction, { bidder, amount, kind: 'max', atMs })
+      const alone = auction.format.decideBid(withoutBids, { bidder, amount, kind: 'max', atMs })
       return { bidder, amount, counted: alone.isAccepted ? alone.maxBid : 0 }
     })
     .sort((x, y) => x.counted - y.counted || y.amount - x.amount)

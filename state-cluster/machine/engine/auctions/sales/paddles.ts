@@ -24,6 +24,7 @@ import { publishAct, reason } from '../../house/acts.ts'
 import { refuseBlocked } from './bidder-checks.ts'
 import { type PaddleStatus, paddleStatus, type RecordDeposit } from './commands.ts'
 import { join } from './joining.ts'
+import { followNumbers } from './live/leader-name.ts'
 import { isUnnamedId } from './live/names.ts'
 import { isLedBy, Paddle, type Sale } from './sales.ts'
 
@@ -140,6 +141,7 @@ export function admitBidder(context: ApplyContext, command: AdmitBidder): Reply 
       sale.swapNumbers(paddle, partner)
       state.changes.touch(partner)
     }
+    followNumbers(context, [paddle])
   }
   if (operator || isKnown) join(state, paddle)
   state.cardPayers.set(saleId, bidderId, { isAwaited: false })

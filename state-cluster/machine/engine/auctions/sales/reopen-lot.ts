@@ -1,5 +1,6 @@
 /**
- * reopen_lot: undoes the end of a lot, which opens again with its previous bids.
+ * reopen_lot: undoes the end of a lot, which opens again with its previous bids. A lot that had never opened waits
+ * for its call or its opening time again.
  *
  * Input: the lot, and the seller, an auctioneer of its sale or an operator. Replies: auction ·
  * auction_not_found · not_the_seller · not_a_lot · state_changed (it has not ended, is paid for or was relisted) · bid_binding (sealed and
@@ -27,10 +28,12 @@ import { manageLot, openLotRequest } from './auctioneer.ts'
 import { exceedsLimitOnRestore, noteClaims } from './bidder-checks.ts'
 import { conditions, managed, type ReopenLot } from './commands.ts'
 import { tellSale } from './follow-lot.ts'
+import { renameLeader } from './live/leader-name.ts'
 import { findRestoredLead, restoreBidding } from './live/named-buyer.ts'
 import { placeAbsenteeBids } from './opening-bids.ts'
 import type { Sale } from './sales.ts'
 import { closeAfterRestart, makeRoom } from './schedule.ts'
+import { termsOfLot } from './sections/terms.ts'
 import { extendsAlone, findTurn, setTurn } from './turns.ts'
 
 /** Undoes the end of a lot. */
@@ -89,21 +92,20 @@ function takeBackEnd(
   closesAtMs: number | undefined,
 ): void {
   const { atMs, state } = context
+  const waiting = closesAtMs === undefined ? findWaitingTimes(context, auction) : undefined
   const wasNamed = restoreBidding(state, auction)
   const { bidders, endedPosition, hammerPrice, highBidder, lot, price, terms, winner } = auction
   state.retention.reopened(endedPosition)
   state.changes.touch(state.retention)
   auction.hammerPrice = undefined
   auction.winner = undefined
-  // The lot may have been withdrawn before it opened.
-  if (state.group.has('corrections')) auction.opensAtMs = Math.min(auction.opensAtMs, atMs)
-  const turnMs = findTurn(auction)
-  auction.closesAtMs = closesAtMs ?? closeAfterRestart(context, auction)
-  if (extendsAlone(state, auction)) setTurn(state, auction, turnMs)
+  if (waiting) Object.assign(auction, waiting)
+  else restartTimes(context, auction, closesAtMs)
   makeRoom(context, auction)
   auction.lot = { ...lot, retractions: (lot?.retractions ?? 0) + 1 }
   state.auctions.reopen(auction)
-  sale.lastOver = undefined
+  if (waiting) state.auctions.setStatus(auction, 'scheduled')
+  if (!waiting || sale.lastOver === lotOfId(auction.id)?.number) sale.lastOver = undefined
   state.changes.touch(sale)
   noteClaims(state, auction, ...bidders)
 
@@ -121,7 +123,9 @@ function takeBackEnd(
         ...(highBidder && { highBidder: aliasOf(highBidder) }),
       },
     }),
+    ...(waiting && { opensAt: waiting.opensAtMs }),
   })
+  renameLeader(context, auction)
   tellSale(context, auction, sale)
   for (const bidder of standingBidders(auction))
     publishPrivate(context, bidder === highBidder ? 'leading' : 'outbid', bidder, price ?? 0, askingBid)
@@ -139,5 +143,29 @@ function takeBackEnd(
   }
   notify(context, 'REOPENED_AUCTION', auction)
   // A lot that was cancelled just before it opened still has its absentee bids.
-  placeAbsenteeBids(context, auction)
+  if (!waiting) placeAbsenteeBids(context, auction)
+}
+
+type Times = Pick<Auction, 'closesAtMs' | 'opensAtMs'>
+
+/** The times of a lot that never opened, if its opening is still ahead. They follow a sale that has been put off since. */
+function findWaitingTimes({ atMs, state }: ApplyContext, auction: Auction): Times | undefined {
+  const { closesAtMs, endedAtMs, lot } = auction
+  const ownMs = lot?.named?.opensAtMs ?? auction.opensAtMs
+  if (!state.group.has('waiting_book') || ownMs <= endedAtMs) return undefined
+
+  const opensAtMs = Math.max(ownMs, termsOfLot(state, auction)?.opensAtMs ?? 0)
+  if (opensAtMs <= atMs) return undefined
+  if (opensAtMs === ownMs) return { opensAtMs, closesAtMs }
+  return { opensAtMs, closesAtMs: Math.min(closesAtMs + opensAtMs - ownMs, state.limits.closesAtMsMax) }
+}
+
+/** Sets the times of a lot that opens now. */
+function restartTimes(context: ApplyContext, auction: Auction, closesAtMs: number | undefined): void {
+  const { atMs, state } = context
+  // The lot may have been withdrawn before it opened.
+  if (state.group.has('corrections')) auction.opensAtMs = Math.min(auction.opensAtMs, atMs)
+  const turnMs = findTurn(auction)
+  auction.closesAtMs = closesAtMs ?? closeAfterRestart(context, auction)
+  if (extendsAlone(state, auction)) setTurn(state, auction, turnMs)
 }

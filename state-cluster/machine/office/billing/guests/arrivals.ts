@@ -93,7 +93,7 @@ export const checkInCommand = declareBookCommand(
     if (hasArrived !== wasThere)
       for (const one of wasThere ? marked : [paddle]) {
         book.append(context, arrivalRecorded, { guestId: one.bidderId, hasArrived, by })
-        if (wasThere) giveSeatBack(context.state, one)
+        if (wasThere) giveSeatBack(context, one)
         else endSubstitution(context.state, one)
       }
     return { ok: true, type: 'done' }
@@ -115,7 +115,7 @@ function seatSubstitute(
     return refuse('bidder_blocked')
   if (listMarked(book, absent).length > 0) return refuseState('arrived')
   context.searched(absent.sale.paddles.length)
-  return takeSeat(state, absent, guestId, number)
+  return takeSeat(context, absent, guestId, number)
 }
 
 function handOver(context: ApplyContext, paddle: Paddle, command: CheckIn): Reply | undefined {

@@ -1,74 +1,10 @@
 import { expect, it } from 'vitest'
 import { Random } from '../../../../../../lib/runtime/random.ts'
-import type { AuctionId } from '../../../../../../protocol/ids.ts'
-import type { Command, Reply } from '../../../../core/domain.ts'
 import { isPublic } from '../../../../core/streams.ts'
 import { lot, saleId } from '../../../../testing/room.ts'
 import { startMs } from '../../../../testing/sale.ts'
+import { dayMs, type Guest, guests, id, paddles, Saleroom } from '../../../../testing/saleroom.ts'
 import { WholeSaleRoom } from '../../../../testing/whole-sale.ts'
-import type { TermsRecorded } from '../../../ledger/events.ts'
-import { type Replayed, replayAuction } from '../../../ledger/replay.ts'
-import type { AuctionTerms } from '../../commands.ts'
-import type { SaleTerms } from '../commands.ts'
-
-const id = lot('1') as AuctionId
-const dayMs = 86_400_000
-const paddles = { ann: 1, bob: 2, cy: 3, di: 4 }
-type Guest = keyof typeof paddles
-const guests = Object.keys(paddles) as Guest[]
-
-/** A live sale with one lot that opens at $100. The methods take and return dollars. */
-class Saleroom extends WholeSaleRoom {
-  constructor(ofLot: Partial<AuctionTerms> = {}, ofSale: Partial<SaleTerms> = {}) {
-    super({ mode: 'live', showsAdvanceBids: true, opensAtMs: startMs + 7 * dayMs, ...ofSale })
-    this.ask({ type: 'open_ledger', seed: 'seed' })
-    this.lot('1', { openingBid: 10_000, usesHouseIncrements: true, ...ofLot })
-    this.enter(...guests)
-  }
-
-  send(type: string, fields: object = {}, subject = 'sam'): Reply {
-    return this.ask({ type, ...this.by(subject), operator: false, auctionId: id, ...fields } as Command)
-  }
-
-  leave(guest: Guest, dollars: number): Reply {
-    return this.bid(guest, dollars * 100, 'max', id)
-  }
-
-  write(guest: Guest, dollars: number, kind = 'written'): Reply {
-    return this.send('enter_written_bid', { paddle: paddles[guest], amount: dollars * 100, kind })
-  }
-
-  takeFromRoom(dollars: number): Reply {
-    return this.send('place_floor_bid', { paddle: 0, amount: dollars * 100 })
-  }
-
-  /** The leader and the price. */
-  get lead(): [string | undefined, number] {
-    const { highBidder, price = 0 } = this.view(id)
-    return [guests.find((guest) => highBidder === `paddle-${paddles[guest]}`) ?? highBidder, price / 100]
-  }
-
-  audit(change: Partial<TermsRecorded> = {}): Replayed {
-    const dossier = this.state.past.eventsOf('dossier', id)
-    const all = [...new Set([...dossier, ...this.events])]
-    const own = all.filter((event) => (Object(event).auctionId ?? Object(event).object) === id)
-    return replayAuction({ ...(dossier[0] as TermsRecorded), ...change }, own)
-  }
-
-  /** Calls a lot after a restart, and lists the notices that the call has queued. */
-  call(number: string): string[] {
-    const known = new Set(this.outbox().map(({ position }) => position))
-    this.restart().clerk('open_lot', number)
-    return this.outbox().flatMap(({ auctionId, kind, position }) =>
-      known.has(position) ? [] : `${kind} ${auctionId}`,
-    )
-  }
-
-  expectSound(): void {
-    expect(this.audit()).toMatchObject({ ok: true, bidCount: this.view(id).bidCount })
-    this.check()
-  }
-}
 
 it('ADVANCE2: two maximums set a price, the loser is told, and the room goes on from there', () => {
   const room = new Saleroom()
@@ -109,21 +45,6 @@ it('ADVANCE5: the earlier of equal maximums leads, also after a room bid is take
   room.expectSound()
 })
 
-it('ADVANCE3: a written bid is placed when it is entered, and a cover bid only when it is released', () => {
-  const room = new Saleroom()
-  room.leave('ann', 400)
-  room.write('cy', 260)
-  expect(room.lead).toEqual(['ann', 280])
-  expect(room.write('di', 600, 'telephone').ok).toBe(true)
-  expect(room.send('execute_written_bid', { paddle: paddles.di })).toMatchObject({ code: 'auction_not_open' })
-  room.send('open_lot')
-  expect(room.lead).toEqual(['ann', 280])
-  expect(room.standing('ann', id)).toMatchObject({ maxBid: 40_000 })
-  room.send('execute_written_bid', { paddle: paddles.di })
-  expect(room.lead).toEqual(['di', 420])
-  room.expectSound()
-})
-
 it('ADVANCE5: staff remove bids before the call, and a new start keeps the others', () => {
   const room = new Saleroom()
   room.leave('ann', 400)
@@ -150,44 +71,6 @@ it('ADVANCE3: a line that was booked before the first bid, and a low written bid
   room.send('open_lot')
   expect(room.lead).toEqual(['ann', 100])
   expect(room.standing('ann', id)).toMatchObject({ maxBid: 40_000 })
-  room.expectSound()
-})
-
-it('ADVANCE3: a written bid that has been placed is not withdrawn while it still counts', () => {
-  const room = new Saleroom()
-  const withdraw = (guest: Guest): Reply => room.send('withdraw_written_bid', { paddle: paddles[guest] })
-  room.write('bob', 80)
-  room.leave('bob', 150)
-  room.leave('di', 200)
-  room.write('di', 600, 'telephone')
-  room.leave('ann', 400)
-  room.write('cy', 260)
-
-  expect(withdraw('cy')).toMatchObject({ code: 'state_changed' })
-  const line = { paddle: paddles.cy, kind: 'telephone', mayLower: true }
-  expect(room.send('enter_written_bid', line)).toMatchObject({ code: 'state_changed' })
-  for (const cover of [260, 600])
-    expect(room.write('cy', cover, 'telephone')).toMatchObject({ code: 'state_changed' })
-  expect([withdraw('bob').ok, withdraw('di').ok]).toEqual([true, true])
-
-  room.send('remove_bids', { bidderId: 'cy', reason: 'Cancelled by telephone' })
-  expect(room.lead).toEqual(['ann', 220])
-  expect(withdraw('cy')).toMatchObject({ code: 'no_bid' })
-  room.expectSound()
-})
-
-it('ADVANCE3: a low written bid is placed once the opening bid is lowered to it', () => {
-  const room = new Saleroom()
-  room.write('cy', 80)
-  room.write('bob', 40)
-  room.write('di', 90, 'telephone')
-  expect(room.send('edit_auction', { patch: { openingBid: 5_000 } }).ok).toBe(true)
-  expect([room.lead, room.view(id).bidCount]).toEqual([['cy', 50], 1])
-
-  room.leave('ann', 60)
-  room.control('close')
-  room.finishTask()
-  expect(room.audit()).toMatchObject({ status: 'sold', winner: 'paddle-3' })
   room.expectSound()
 })
 
@@ -224,9 +107,9 @@ it('ADVANCE4: a bid binds, and its leader can lower the maximum only until the c
 it.each([
   ['lower_maximum', { amount: 40_000 }],
   ['withdraw_bid', {}],
-])('ADVANCE4: after %s, the clerk cannot place the written bid again', (type, fields) => {
+])('ADVANCE4: after %s, the clerk cannot place a written bid that already ran again', (type, fields) => {
   const room = new Saleroom({}, { allowsLowerMaximum: true })
-  room.write('ann', 4_000)
+  room.beforeWaitingBook(() => room.write('ann', 4_000))
   room.leave('bob', 150)
   room.send('edit_auction', { patch: { title: 'A later copy' }, reason: 'It is not an original' })
   expect(room.send(type, fields, 'ann').ok).toBe(true)
@@ -328,6 +211,15 @@ it('CALL1: a lot that is taken out of order repeats no notice, but a long detour
   expect(room.call('4')).toEqual(comingUp('4', '5', '6', '7'))
 })
 
+it('CALL1: a lot that was skipped is announced again when it does come up', () => {
+  const room = new Saleroom()
+  for (let number = 2; number <= 12; number++) room.lot(String(number))
+  for (const number of ['1', '2', '4', '5']) room.call(number)
+
+  expect(room.call('3')).toEqual(comingUp('3'))
+  expect(room.call('6')).toEqual(comingUp('9'))
+})
+
 it('CALL1: the lots of a later section are not coming up, and each day of a sale has its start', () => {
   const hourMs = 3_600_000
   const sections = [
@@ -370,7 +262,7 @@ it('ADVANCE2: nothing that others see depends on a maximum that nobody has reach
   expect(low).toEqual(high)
 })
 
-it('ADVANCE5: after any bids and corrections, the call changes no standing, and the lot passes its audit', () => {
+it('ADVANCE5: after any bids and corrections, the book changes no standing before the call, and the lot passes its audit', () => {
   for (let seed = 1; seed <= Number(process.env['MARTILLO_CASES'] ?? 60); seed++) {
     const random = new Random(seed)
     const room = new Saleroom(random.chance(0.5) ? { reserve: 25_000 } : {}, { allowsLowerMaximum: true })
@@ -380,19 +272,24 @@ it('ADVANCE5: after any bids and corrections, the call changes no standing, and 
       random.pick([
         () => room.leave(guest, dollars),
         () => room.leave(guest, dollars),
-        () => room.write(guest, dollars, random.pick(['written', 'telephone'])),
+        () => write(guest, dollars),
+        () => room.admit(guest, 'approved', random.pick([20_000, 40_000, undefined])),
         () => room.takeFromRoom(dollars),
         () => room.send('lower_maximum', { amount: dollars * 100 }, guest),
         () => room.send('remove_bids', { bidderId: guest, reason: 'Mistyped' }),
         () => room.send(random.pick(['retract_bid', 'restart_lot'])),
       ])()
     }
-    const listStandings = () => [room.lead, guests.map((guest) => room.standing(guest, id))]
+    const listStandings = () => [room.lead, guests.map((guest) => room.standing(guest, id)?.maxBid)]
+    function write(guest: Guest, dollars: number): void {
+      const before = listStandings()
+      room.write(guest, dollars, random.pick(['written', 'written', 'telephone']))
+      if (random.chance(0.2)) room.withdrawWritten(guest)
+      if (room.view(id).status === 'scheduled') expect(listStandings(), `seed ${seed}`).toEqual(before)
+    }
 
     for (let step = 0; step < 10; step++) act()
-    const before = listStandings()
     room.send('open_lot')
-    expect(listStandings(), `seed ${seed}`).toEqual(before)
     for (let step = 0; step < 6; step++) act()
     room.expectSound()
   }

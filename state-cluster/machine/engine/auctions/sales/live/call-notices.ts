@@ -5,7 +5,7 @@
  * Source: docs/internals/spec.md CALL1.
  */
 import type { AuctionId } from '../../../../../../protocol/ids.ts'
-import { lotOfId } from '../../../../../../protocol/sales/lots.ts'
+import { lotOfId, placeOfLot } from '../../../../../../protocol/sales/lots.ts'
 import { saleBreakMs } from '../../../../../../protocol/sales/sale-kinds.ts'
 import type { ApplyContext } from '../../../../core/domain.ts'
 import type { Auction } from '../../auction.ts'
@@ -47,6 +47,17 @@ function listNextLots(context: ApplyContext, sale: Sale, called: Auction): Aucti
     .slice(0, lotsAhead)
 }
 
+/**
+ * The announced lots that need no further notice after this call. When the sale goes on with an announced lot, those before it
+ * have been skipped, and are announced again when they do come up. A jump to any other lot may be a short detour.
+ */
+function listRemembered({ state }: ApplyContext, announced: readonly string[], called: string): string[] {
+  const skipsEarlier = state.group.has('waiting_book') && announced.includes(called)
+  return announced.filter((number) =>
+    skipsEarlier ? placeOfLot(number) > placeOfLot(called) : number !== called,
+  )
+}
+
 /** Call when the auctioneer has opened a lot. */
 export function queueCallNotices(context: ApplyContext, called: Auction): void {
   const { atMs, state } = context
@@ -57,7 +68,7 @@ export function queueCallNotices(context: ApplyContext, called: Auction): void {
   const isAfterBreak = atMs - (sale.lastCallMs ?? atMs) >= saleBreakMs
   const announced = isAfterBreak ? undefined : sale.comingUp
   const next = listNextLots(context, sale, called)
-  const earlier = announced?.filter((number) => number !== findNumber(called)) ?? []
+  const earlier = listRemembered(context, announced ?? [], findNumber(called))
   sale.comingUp = [...new Set([...next.map(findNumber), ...earlier])].slice(0, lotsRemembered)
   sale.lastCallMs = atMs
   state.changes.touchQuietly(sale)

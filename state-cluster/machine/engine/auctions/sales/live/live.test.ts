@@ -234,6 +234,8 @@ it('LIVE9: a paper result sells a lot that never opened, and reopening it brings
   expect(bought(room)).toMatchObject([{ via: 'paper', price: 18_000 }])
   room.check()
   room.clerk('reopen_lot', '1')
+  expect(room.view(id).status).toBe('scheduled')
+  room.clerk('open_lot', '1')
   expect([room.standing('ann', id), bought(room)]).toEqual([{ status: 'winning', maxBid: 80_000 }, []])
 })
 

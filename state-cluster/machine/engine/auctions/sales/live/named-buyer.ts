@@ -53,12 +53,19 @@ export function noteReserve(context: ApplyContext, auction: Auction, price: Amou
   publishBelowReserve(context, command)
 }
 
+interface SaleOptions {
+  readonly holdsWin?: boolean
+  readonly onPaper?: boolean
+  /** When the lot was due to open, if it has not. */
+  readonly opensAtMs?: number | undefined
+}
+
 export function sellToNamed(
   context: ApplyContext,
   auction: Auction,
   bidderId: SubjectId,
   price: Amount,
-  { holdsWin = false, onPaper = false } = {},
+  { holdsWin = false, onPaper = false, opensAtMs }: SaleOptions = {},
 ): void {
   const { state } = context
   const lot = auction.lot as LotState
@@ -72,6 +79,7 @@ export function sellToNamed(
     ...(auction.price !== undefined && { price: auction.price }),
     ...(auction.highBidder && { highBidder: auction.highBidder.alias }),
     ...(onPaper && { onPaper }),
+    ...(opensAtMs !== undefined && state.group.has('waiting_book') && { opensAtMs }),
   }
   // Count a retraction, because the buyer's row will no longer show its last request.
   auction.lot = { ...lot, retractions: lot.retractions + 1, named }

@@ -3,11 +3,10 @@
  *
  * Replies: auction · auction_not_found · not_the_seller · not_a_lot · auction_closed · state_changed (the bid has been placed) ·
  * bid_binding (not an English lot), then each command's own rejections. Events: an audit event that names only the paddle.
- * opening-bids.ts and execute-written-bid.ts place the bids. A lot that is open or takes
- * advance bids gets a written bid immediately.
+ * The bids wait for the lot to open, when opening-bids.ts or call-book.ts places them. An open lot gets a written bid immediately.
  *
  * Invariant: no reply depends on a maximum that a bidder left online, and no command changes one.
- * Source: docs/internals/spec.md LIVE8.
+ * Source: docs/internals/spec.md LIVE8, ADVANCE3, ADVANCE6.
  */
 
 import { added, count, mark, number, optional } from '../../../../../../lib/wire/codec.ts'
@@ -25,10 +24,12 @@ import { mayManage } from '../../managed.ts'
 import { askingBidAt, refuseBid } from '../../visibility.ts'
 import { noteClaims, refuseBeyondLimit } from '../bidder-checks.ts'
 import { managed } from '../commands.ts'
-import { findOwnRow, findWrittenRow } from '../party.ts'
+import { findWrittenRow } from '../party.ts'
 import type { Sale } from '../sales.ts'
 import { declareStaffCommand } from '../staff-command.ts'
 import { takesAdvanceBids } from './advance-bids.ts'
+import { dropBookEntry, findRunningAmount, hasWaitingBook, markWaiting } from './book-entries.ts'
+import { placesBeforeCall } from './earlier-written-bids.ts'
 import { bidFromBook } from './execute-written-bid.ts'
 import { findHolder } from './named-buyer.ts'
 import { findOrAddBidder } from './names.ts'
@@ -100,9 +101,12 @@ const enterWrittenBidCommand = declareStaffCommand('enter_written_bid', 322, {
       const row = findWrittenRow(state, auction, bidderId)
       const old = row?.onLot?.written
       const isLower = (amount ?? 0) < (old?.amount ?? 0)
-      if (isLower && isLeadingFromBook(auction.bidderOf(bidderId))) return refuse('state_changed')
+      const waits = hasWaitingBook(state, auction)
+      if (isLower && !waits && isLeadingFromBook(auction.bidderOf(bidderId))) return refuse('state_changed')
       // A telephone bid in its place would say that nothing runs yet, and could be withdrawn.
-      if ((isLower || kind !== 'written') && isPlacedInAdvance(state, row)) return refuse('state_changed')
+      const placed = findPlacedInAdvance(state, row)
+      if (placed !== undefined && (kind !== 'written' || (amount ?? 0) < placed))
+        return refuse('state_changed')
       if (isLower && !mayLower) return refuse('would_lower')
       const written = auction.bidders.filter(({ onLot }) => onLot?.written !== undefined)
       const isFull =
@@ -111,25 +115,26 @@ const enterWrittenBidCommand = declareStaffCommand('enter_written_bid', 322, {
       const beyond =
         amount === undefined ? undefined : refuseBeyondLimit(state, auction, bidderId, amount, true)
       if (beyond !== undefined) return beyond
-      const isBidding = auction.status !== 'scheduled' || takesAdvanceBids(state, auction)
+      const isBidding = auction.status !== 'scheduled' || placesBeforeCall(state, auction)
       const refusal =
         isBidding && kind === 'written' ? placeNow(context, auction, bidderId, amount ?? 0) : undefined
       if (refusal !== undefined) return refusal
       const lot = auction.lot as LotState
       // A lot that has a count of `left` places its absentee bids when it is reopened.
-      const left =
-        1 +
-        (lot.left ?? Math.max(0, ...written.map(({ onLot }) => (isBidding && onLot?.written?.order) || 0)))
+      const lastOrder = Math.max(0, ...written.map(({ onLot }) => onLot?.written?.order ?? 0))
+      const left = 1 + (waits ? lastOrder : (lot.left ?? (isBidding ? lastOrder : 0)))
       // The opening would replace advance bids by the absentee bids, so a lot that has any gets no count.
-      if (auction.status === 'scheduled' && auction.price === undefined) auction.lot = { ...lot, left }
+      if (auction.status === 'scheduled' && auction.price === undefined && !waits)
+        auction.lot = { ...lot, left }
       const bidder = row ?? findOrAddBidder(state, auction, bidderId)
       const order = old !== undefined && old.amount === amount ? old.order : left
       bidder.onLot = {
         ...bidder.onLot,
         written: { kind, ...(amount !== undefined && { amount }), order, by, atMs },
       }
+      if (waits) markWaiting(state, bidder, placed)
       // The bidder's own maximum stays bound to the versions that the bidder saw.
-      if (bidder.order === 0 && !(isBidding && hasBid(bidder)))
+      if (bidder.order === 0 && !((isBidding || waits) && hasBid(bidder)))
         bidder.binding = currentVersions(state, auction)
       state.buyers.noteBid(bidderId)
       return bidder
@@ -144,16 +149,9 @@ function isLeadingFromBook(bidder: Bidder | undefined): boolean {
   )
 }
 
-/**
- * Whether this row's written bid has become an advance bid. Even once it is beaten, it holds the price up, and it leads
- * again if the leader's bids are removed.
- */
-function isPlacedInAdvance(state: DomainState, row: Bidder | undefined): boolean {
-  if (row === undefined || !takesAdvanceBids(state, row.auction)) return false
-
-  const { amount = 0, kind } = row.onLot?.written ?? {}
-  const own = findOwnRow(state, row.auction, row.id)
-  return kind === 'written' && amount >= row.auction.terms.openingBid && own !== undefined && hasBid(own)
+/** How much of this row's written bid became an advance bid, before the feature `waiting_book`. */
+function findPlacedInAdvance(state: DomainState, row: Bidder | undefined): Amount | undefined {
+  return row && takesAdvanceBids(state, row.auction) ? findRunningAmount(state, row) : undefined
 }
 
 /** Places a written bid now, unless the auctioneer may still come down to it. */
@@ -182,10 +180,10 @@ const withdrawWrittenBidCommand = declareStaffCommand('withdraw_written_bid', 32
       const paddle = sale.paddleNumbered(command.paddle)
       const bidder = paddle && findWrittenRow(context.state, auction, paddle.bidderId)
       if (bidder?.onLot?.written === undefined) return refuse('no_bid')
-      if (isLeadingFromBook(bidder) || isPlacedInAdvance(context.state, bidder))
+      const isLeading = !hasWaitingBook(context.state, auction) && isLeadingFromBook(bidder)
+      if (isLeading || findPlacedInAdvance(context.state, bidder) !== undefined)
         return refuse('state_changed')
-      const { written: _, ...rest } = bidder.onLot
-      bidder.onLot = rest
+      dropBookEntry(context.state, bidder)
       return bidder
     })
   },
