@@ -18,6 +18,7 @@ import { adviceSettles, depositsAreReturned } from './advice.ts'
 import { amountsAreTrue } from './amounts.ts'
 import { belowReserveIsTrue } from './below-reserve.ts'
 import { Unexplained } from './bills.ts'
+import { bookIsKept } from './book.ts'
 import type { Episode, Scene } from './episode.ts'
 import { lotLeavesOnce } from './handovers.ts'
 import { noticesAreTrue } from './interests.ts'
@@ -69,6 +70,7 @@ const laws: Readonly<Record<number, readonly [name: string, ...Check[]]>> = {
     amountsAreTrue,
     outcomesAreTrue,
     belowReserveIsTrue,
+    bookIsKept,
     adviceSettles,
     depositsAreReturned,
     offersAreTold,

@@ -8,13 +8,13 @@ import type { Play, Stage } from './stage.ts'
 
 const reminderCheckMs = 5_500
 
-async function callLot(stage: Stage, lot: Json): Promise<void> {
+export async function callLot(stage: Stage, lot: Json): Promise<void> {
   if (lot.status === 'scheduled' && stage.acts.every(({ name }) => name !== 'openLot'))
     await stage.act('olga', 'openLot', `/auctions/${lot.id}/open`, {})
 }
 
 /** A lot that takes advance bids stays uncalled, so that later steps meet it in that state. */
-async function bid(stage: Stage, { guest }: Move, lot: Json, raise = 0): Promise<boolean> {
+export async function bid(stage: Stage, { guest }: Move, lot: Json, raise = 0): Promise<boolean> {
   const device = stage.cast.listDevices(guest).at(-1)
   if (device === undefined || lot === undefined) return false
   // Without advance bids, a bid counts from the moment at which the auctioneer opens the lot.
@@ -28,7 +28,7 @@ async function bid(stage: Stage, { guest }: Move, lot: Json, raise = 0): Promise
 }
 
 /** A live lot ends with the hammer, or is passed. */
-async function endLot(stage: Stage, lot: Json, isReserveMet = true): Promise<void> {
+export async function endLot(stage: Stage, lot: Json, isReserveMet = true): Promise<void> {
   const { id, live } = lot
   if (live) await callLot(stage, lot)
   if (!live) await stage.act('olga', 'closeAuction', `/auctions/${id}/close`, {})

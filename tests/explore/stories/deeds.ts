@@ -3,6 +3,7 @@
 import { until } from '../../support/until.ts'
 import type { Json } from '../steps.ts'
 import { biddingPlays } from './bidding-deeds.ts'
+import { bookPlays } from './book-deeds.ts'
 import { interestPlays } from './interest-deeds.ts'
 import { moneyPlays } from './money-deeds.ts'
 import type { Deed } from './moves.ts'
@@ -17,6 +18,7 @@ const answerToCodeRequest = /^\d{6,8}$|not confirmed for signing in|no está con
 
 export const plays: Readonly<Record<Deed, Play>> = {
   ...biddingPlays,
+  ...bookPlays,
   ...interestPlays,
   ...moneyPlays,
   ...offerPlays,

@@ -1,4 +1,5 @@
 /** Stories that are written down, because chance would seldom tell them. */
+import { bookRules } from '../laws/book.ts'
 import { interestRules } from '../laws/interests.ts'
 import { addresses, isForStaff } from '../pages/addresses.ts'
 import type { Mishap } from '../pages/network.ts'
@@ -163,6 +164,16 @@ const advanceBids = writeStory([
   { name: 'win', guest: 'cy' },
 ]).map((move) => ({ ...move, sale: 'spring', showsAdvanceBids: true }))
 
+/** Ann's limit does not cover all that she bids online and in writing, and she gets a new number before the sale. */
+const waitingBook = writeStory([
+  { name: 'fillBook' },
+  { name: 'withdrawFromBook' },
+  { name: 'handOutNumbers' },
+  { name: 'callFromBook' },
+  { name: 'callFromBook' },
+  { name: 'callFromBook' },
+]).map((move) => ({ ...move, sale: 'spring', showsAdvanceBids: true }))
+
 /** Both of Ann's records hear of the gala's tag, and the merged one not of its new title, which is Bob's first match. Then the fair changes. */
 const noticesOfMatches = writeStory([
   { name: 'turnOnPush' },
@@ -252,6 +263,7 @@ export const savedStories: readonly SavedStory[] = [
       'a lot that is announced as coming up has not ended',
     ],
   },
+  { title: 'written bids beside advance bids', moves: waitingBook, rules: Object.values(bookRules) },
   { title: 'notices of matching lots', moves: noticesOfMatches, rules: Object.values(interestRules) },
   {
     title: 'push for an auction of several units',
