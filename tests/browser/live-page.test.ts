@@ -84,13 +84,14 @@ test.runIf(here).each(Object.entries(screens))(
     await operator.manage(lot(3), 'cancel')
     const page = await open(ada.token, `sale/${id}`, { viewport, locale: 'en-US' })
     await expect.poll(() => page.locator('.own-turn').textContent()).toMatch(/^Your lot 5(: from| waits)/)
-    await expect.poll(() => readRows(page, '.latest-bid')).toEqual(['Paddle 2 $100'])
+    await waitForText(page, 'Bids will appear here.')
     expect(await page.getByText('Live now').count()).toBe(0)
     await keepScreenshot(page, `live/before-${name}`)
 
     await direct(lot(1), 'open')
     await waitForText(page, 'Live now')
     await waitForText(page, 'Your lot 5 is 3 lots away')
+    await expect.poll(() => readRows(page, '.latest-bid')).toEqual(['Paddle 2 $100'])
     await expect
       .poll(() => readRows(page, '.next-lot'))
       .toEqual([
@@ -243,3 +244,23 @@ test.runIf(here)(
     await card.getByText('Live now').waitFor({ state: 'detached' })
   },
 )
+
+test.runIf(here)('BID14 ADVANCE7 a bidder picks a step, and reads what the call has done to it', async () => {
+  const { id, lot } = await createSale('The Varden bequest', { opensAt: Date.now() + 7 * 86_400_000 })
+  const page = await open(ada.token, `auction/${lot(1)}`, { viewport: screens.phone, locale: 'en-US' })
+  await waitForText(page, 'Live bidding starts')
+
+  await page.locator('#bid-amount').fill('250')
+  await waitForText(page, 'Bids go in steps. Choose $240.00 or $260.00.')
+  expect(await readRows(page, '.quick button')).toEqual(['$240', '$260'])
+  await keepScreenshot(page, 'live/steps')
+  await page.locator('.quick button').last().click()
+  await page.locator('.bid-button[aria-disabled=false]').click()
+  await waitForText(page, 'Your maximum is $260.00.')
+
+  const decision = { bidderId: ada.id, status: 'approved', limit: 20_000, number: 214 }
+  await operator.send('POST', `/sales/${id}/paddles`, decision)
+  await direct(lot(1), 'open')
+  await waitForText(page, 'Your maximum is $200.00. Your spending limit lowered it.')
+  await keepScreenshot(page, 'live/capped')
+})
