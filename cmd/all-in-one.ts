@@ -16,12 +16,9 @@ import { backupDownloads } from '../deployment/backup/downloads.ts'
 import { startUnlessDrill, stopWhenReplaced } from '../deployment/backup/drill-mode.ts'
 import { FolderDrill } from '../deployment/backup/folder-drill.ts'
 import { describeDeployment } from '../deployment/backup/settings.ts'
-import { UpgradeBackup } from '../deployment/backup/upgrade-backup.ts'
-import { listFeaturesOff, warnOfFeaturesOff } from '../deployment/process/features-off.ts'
-import { readVersion } from '../deployment/process/installation.ts'
 import { chooseProviders, type Providers, saveProviders } from '../deployment/process/order-providers.ts'
 import { defineRole } from '../deployment/process/role.ts'
-import { deadlines, loadDeadlineMs, webDir } from '../deployment/process/settings.ts'
+import { deadlines, webDir } from '../deployment/process/settings.ts'
 import { OfficeSettings } from '../deployment/settings/office-settings.ts'
 import { readSavedSettings } from '../deployment/settings/saved-settings.ts'
 import { checkDropped } from '../deployment/settings/start-settings.ts'
@@ -42,6 +39,7 @@ import { startAlarms } from './start/alarms.ts'
 import { type Options, sections } from './start/settings.ts'
 import { startSingleServer } from './start/single-server.ts'
 import type { StartTopology, Topology } from './start/topology.ts'
+import { prepareUpgrade } from './start/upgrade.ts'
 import { connectStoredSimulations, startOrders } from './wiring/after-sale.ts'
 import { formatBanner } from './wiring/banner.ts'
 import { buyersIn } from './wiring/buyer-source.ts'
@@ -104,6 +102,7 @@ async function startHouse(
   const office = new OfficeSettings(config, saved, options, settingsStore, inheritance)
   const backups = await startBackups(start, options, topology, office)
   const { drill } = backups
+  const upgrade = await prepareUpgrade(start, options, topology, backups)
 
   const pictures = config.server.pictures ?? join(dataDir, 'pictures')
   const pictureStores = await topology.startPictures?.(pictures)
@@ -126,12 +125,12 @@ async function startHouse(
     setup: office,
     readRenewalProblem: () => certificate?.problem,
     ...backups.forServer,
+    ...upgrade.forServer,
     traces: tracesOf('server'),
     isDemo: config.process.demo,
     readStoredSimulations: connectStoredSimulations(dataDir),
     ...(config.afterSale.afterSale && { orderDesk: () => orders?.desk }),
   })
-  await warnOfFeaturesOff(cluster, logger)
 
   // Otherwise `doctor` would go on reporting the providers of an earlier start.
   if (!config.afterSale.afterSale) await saveProviders(dataDir, chooseProviders(config.afterSale))
@@ -164,6 +163,7 @@ async function startHouse(
   })
 
   await topology.announce?.(server)
+  await start(upgrade.switchService)
   return { server, topology, providers: orders?.providers, drill: drill.reason }
 }
 
@@ -219,30 +219,13 @@ async function startBackups(
       return office.backup
     },
   }
-  const upgrade = new UpgradeBackup({
-    archives,
-    isWanted: config.state.upgradeBackup,
-    version: readVersion(),
-    logger: shared.logger,
-    hasFeaturesOff: async () => (await listFeaturesOff(cluster)).length > 0,
-  })
-  await start({
-    ...deadlines,
-    name: 'upgrade backup',
-    startDeadlineMs: loadDeadlineMs,
-    async start() {
-      await upgrade.start()
-      await topology.raiseFloor?.()
-    },
-    stop: () => upgrade.stop(),
-  })
 
   return {
+    archives,
     drill,
     followOffice,
     forServer: {
       ...backupDownloads(archives),
-      beforeUpgrade: upgrade.beforeFeatures,
       drill,
       readBackupHealth: async (): Promise<BackupHealth> => backup.readHealth(),
     },

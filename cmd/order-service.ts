@@ -36,6 +36,7 @@ import type { ConsumerName, DatabaseName } from '../services/after-sale/index.ts
 import { connectCluster, ordersPrincipal } from '../state-cluster/index.ts'
 import { loadAfterSale, open, openBroker, openPeers, startConfigured } from './wiring/after-sale.ts'
 import { followClusterKeys, keysService } from './wiring/cluster-keys.ts'
+import { floorService } from './wiring/floor.ts'
 import { openHealth } from './wiring/health.ts'
 
 const sections = {
@@ -158,5 +159,6 @@ async function openLink(start: StartService, options: RoleOptions<LoadedConfig<t
       }),
     stop: (cluster) => cluster.close(),
   })
+  await start(floorService(cluster, options))
   return { cluster, tcp }
 }

@@ -36,6 +36,8 @@ import {
   warnIfOpen,
   webDir,
 } from '../deployment/process/settings.ts'
+import { FeatureSwitch } from '../deployment/upgrade/feature-switch.ts'
+import { upgradeSection } from '../deployment/upgrade/settings.ts'
 import { ConfigError, type LoadedConfig } from '../lib/runtime/config.ts'
 import type { Drill } from '../lib/runtime/drill.ts'
 import { loggedTraces } from '../lib/runtime/logged-traces.ts'
@@ -62,6 +64,7 @@ import { connectCluster } from '../state-cluster/index.ts'
 import { openRemoteDesk } from './wiring/after-sale.ts'
 import { buyersIn } from './wiring/buyer-source.ts'
 import { followClusterKeys, keysService } from './wiring/cluster-keys.ts'
+import { floorService } from './wiring/floor.ts'
 import { type Health, openHealth } from './wiring/health.ts'
 import { houseLogs } from './wiring/house-logs.ts'
 import { tracesSection, tracesService } from './wiring/traces.ts'
@@ -77,6 +80,7 @@ const sections = {
   tls: tlsSection,
   services: servicesSection,
   backup: backupSection,
+  upgrade: upgradeSection,
 }
 
 type Options = RoleOptions<LoadedConfig<typeof sections>>
@@ -152,6 +156,7 @@ async function startParts(
       }),
     stop: (cluster) => cluster.close(),
   })
+  await start(floorService(cluster, options))
   const traces = await start(tracesService(config.traces, 'server', options))
   const sink = await start({
     ...deadlines,
@@ -176,6 +181,15 @@ async function startParts(
   await startUnlessDrill(start, drill, options, async () => await pictures?.start())
   const { backupNodes: urls } = config.backup
   const openState = () => openWatchedState({ urls, token: healthToken() }, options.outside)
+  const featureSwitch = new FeatureSwitch({
+    cluster,
+    isShared: true,
+    hold: config.upgrade.holdUpgrade,
+    dataDir: config.server.dataDir,
+    drill,
+    clock,
+    logger,
+  })
   const { server } = await start({
     name: 'server',
     startDeadlineMs: deadlines.startDeadlineMs,
@@ -184,6 +198,7 @@ async function startParts(
       const server = await startServer({
         ...serverOptions(options, { cluster, drill, sink, traces }),
         readBackupHealth: () => readClusterBackup(nodeOptions),
+        readUpgradeWait: featureSwitch.readWait,
         searchLogs: houseLogs(options.logs, healthToken, options.outside),
         ...(urls.length > 0 && backupDownloads({ ...backups, openState })),
         ...(desk && { orderDesk: () => desk }),
@@ -205,6 +220,7 @@ async function startParts(
       heartbeats.close()
     },
   })
+  await start(featureSwitch.service(false))
   return server
 }
 

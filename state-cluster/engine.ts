@@ -20,6 +20,7 @@ export { keyOfEvent, type PlacedEvent } from './machine/core/events.ts'
 export {
   featureNameOf,
   featureNumberOf,
+  floorFeatures,
   knownFeatures,
   type NewFeatureName,
 } from './machine/core/features.ts'

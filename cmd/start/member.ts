@@ -13,6 +13,7 @@ import { shareOfficeSettings } from '../../deployment/members/shared-office.ts'
 import { SharedSettings } from '../../deployment/members/shared-settings.ts'
 import { startMember } from '../../deployment/members/start-member.ts'
 import { listOfferedTexts } from '../../deployment/settings/start-settings.ts'
+import { waitForFloor } from '../../deployment/upgrade/features.ts'
 import { listDeploymentValues } from '../../lib/runtime/config.ts'
 import type { StartService } from '../../lib/runtime/services.ts'
 import { inheritSettings, type Options, sections } from './settings.ts'
@@ -50,6 +51,7 @@ export async function startAsMember(
     startBackup: ({ deployment, folder }) =>
       MemberBackup.start(start, member, settings, { deployment, folder }),
     openState: () => member.callReplica(member.name, 'snapshot', new Uint8Array()),
+    reachFloor: () => waitForFloor(member.cluster, options),
     startPictures: (pictures) => startPictures(start, member, { ...config.server, pictures }),
     shareNotifications: () => new MemberNotifications(member, settings),
     prepareServer: async (drill) => ({

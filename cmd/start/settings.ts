@@ -11,6 +11,7 @@ import { acceptClockSetting, ledgerSetting, roleSection } from '../../deployment
 import { type InheritedSettings, listStartTexts } from '../../deployment/settings/inherited-settings.ts'
 import { setupSection } from '../../deployment/settings/office-settings.ts'
 import { type Inheriting, loadInheriting } from '../../deployment/settings/start-settings.ts'
+import { upgradeSection } from '../../deployment/upgrade/settings.ts'
 import {
   type ConfigSources,
   choice,
@@ -50,7 +51,7 @@ const stateSection = configSection('state', {
   upgradeBackup: {
     is: flag().default(true),
     scope: 'machine',
-    doc: 'Write a backup to before-upgrade/ in the data folder at the first start of a new version, and before new features are switched on',
+    doc: 'Write a backup to before-upgrade/ in the data folder at the first start of a new version, and again if its features are switched on later',
   },
 })
 
@@ -65,6 +66,7 @@ export const sections = {
   setup: setupSection,
   domain: domainSection,
   traces: tracesSection,
+  upgrade: upgradeSection,
 }
 
 export type Options = RoleOptions<LoadedConfig<typeof sections>> & { readonly sources: ConfigSources }

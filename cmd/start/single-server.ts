@@ -59,10 +59,11 @@ export const startSingleServer: StartTopology = async (start, options, onTraces)
     certificate,
     serverId,
     isShared: false,
+    ownData: { isRestored: cluster.isRestored },
     startBackup: async (parts) =>
       new BackupSwitch({ ...parts, source: () => cluster.backupSource }, config.afterSale.afterSale),
     openState: () => openLocalState(cluster.backupSource),
-    raiseFloor: () => cluster.raiseFloor(),
+    reachFloor: () => cluster.raiseFloor(),
     async prepareServer() {
       const signers = await readSignersFile(dataDir)
       return { metrics, listSigners: () => signers }

@@ -8,6 +8,7 @@ import type { CertificateKeeper } from '../../deployment/certificates/certificat
 import type { MemberNotifications } from '../../deployment/members/notifications.ts'
 import type { Inheritance } from '../../deployment/settings/inherited-settings.ts'
 import type { SettingsStore } from '../../deployment/settings/saved-settings.ts'
+import type { OwnData } from '../../deployment/upgrade/upgrade-backup.ts'
 import type { Drill } from '../../lib/runtime/drill.ts'
 import type { StartService } from '../../lib/runtime/services.ts'
 import type { Heartbeats } from '../../monitor/index.ts'
@@ -34,6 +35,8 @@ export interface Topology {
   readonly serverId: string
   /** Whether other machines hold the same data. */
   readonly isShared: boolean
+  /** Absent if the data is shared. */
+  readonly ownData?: OwnData
   /** Added to the line that the process prints at startup. */
   readonly facts?: { readonly member: string }
   readonly settingsStore?: SettingsStore
@@ -43,7 +46,7 @@ export interface Topology {
   /** Opens a snapshot of the state, for an archive. */
   openState(): Promise<Bytes>
   /** Resolves when every group has the floor of features. No command may be sent before. */
-  raiseFloor?(): Promise<void>
+  reachFloor(): Promise<void>
   startPictures?(folder: string): Promise<ServerOptions['pictureStores']>
   shareNotifications?(): MemberNotifications
   /** Resolves with the server's options that depend on the topology. */

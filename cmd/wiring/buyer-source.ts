@@ -7,6 +7,7 @@ import {
   type KeySettings,
   type stateNodesSection,
 } from '../../deployment/process/settings.ts'
+import { waitForFloor } from '../../deployment/upgrade/features.ts'
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import type { ConfigOf } from '../../lib/runtime/config.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
@@ -72,7 +73,7 @@ export async function linkBuyers(parts: LinkParts): Promise<OptionalBuyers> {
   let link: Awaited<ReturnType<typeof connect>> | undefined
   async function keepTrying(): Promise<void> {
     while (link === undefined && !closing.signal.aborted) {
-      link = await connect(parts).catch(() => undefined)
+      link = await connect(parts, closing.signal).catch(() => undefined)
       firstTry.abort()
       if (link === undefined) await sleep(clock, retryMs, closing.signal)
     }
@@ -107,7 +108,7 @@ export async function linkBuyers(parts: LinkParts): Promise<OptionalBuyers> {
   }
 }
 
-async function connect({ clock, config, logger }: LinkParts) {
+async function connect({ clock, config, logger }: LinkParts, closing: AbortSignal) {
   const keys = await followClusterKeys(config, { clock, logger })
   const cluster = await connectCluster({
     nodes: addressesOf(config.link.stateNodes),
@@ -120,6 +121,7 @@ async function connect({ clock, config, logger }: LinkParts) {
     keys.end()
     throw error
   })
+  await waitForFloor(cluster, { clock, logger }, closing)
   return {
     cluster,
     buyers: buyersIn(cluster),

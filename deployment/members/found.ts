@@ -1,7 +1,7 @@
 /**
  * Makes a data folder, new or with a single server's data, the first member of a cluster.
  *
- * This runs once, before anything is served: it backs the data up, switches all features on, and writes the shared record.
+ * This runs once, before anything is served: it backs the data up, switches the features on, and writes the shared record.
  * `member.json` comes last, so an interrupted attempt starts over.
  */
 import { existsSync } from 'node:fs'
@@ -13,8 +13,6 @@ import { formatAddress } from '../../lib/wire/stream.ts'
 import { keepSecret } from '../../server/index.ts'
 import { loadWebhookKey } from '../../services/notifier/index.ts'
 import {
-  type Cluster,
-  knownFeatures,
   openSingleNode,
   readFolderMembers,
   reads,
@@ -23,10 +21,11 @@ import {
 } from '../../state-cluster/index.ts'
 import { openLocalState } from '../backup/downloads.ts'
 import { describeDeployment } from '../backup/settings.ts'
-import { UpgradeBackup } from '../backup/upgrade-backup.ts'
-import { listFeaturesOff } from '../process/features-off.ts'
 import { readVersion } from '../process/installation.ts'
 import { mergeBackup, readSavedSettings, type SavedSettings } from '../settings/saved-settings.ts'
+import { readSwitchState, switchFeaturesOn } from '../upgrade/features.ts'
+import { isHoldInForce } from '../upgrade/settings.ts'
+import { UpgradeBackup } from '../upgrade/upgrade-backup.ts'
 import { createMemberKey, nameKey } from './keys.ts'
 import { readSignersFile, signersPart } from './ledger-signers.ts'
 import { type MemberFile, nameInRaft, nameMember, writeMemberFile } from './member-file.ts'
@@ -70,7 +69,7 @@ export async function foundCluster(
   })
   try {
     const keys = await createKeys(options)
-    await switchFeaturesOn(node, options, office)
+    await upgrade(node, options, office)
 
     const key = createMemberKey()
     const nextNodeId = earlier?.nextNodeId ?? nodeId + 1
@@ -160,13 +159,9 @@ async function createKeys({ config, logger }: MemberOptions): ReturnType<typeof 
   return await readKeyTexts(files)
 }
 
-async function switchFeaturesOn(
-  node: SingleNode,
-  options: MemberOptions,
-  office: SavedSettings,
-): Promise<void> {
+async function upgrade(node: SingleNode, options: MemberOptions, office: SavedSettings): Promise<void> {
   const { clock, config, logger } = options
-  if ((await listFeaturesOff(node)).length === 0) return
+  if ((await readSwitchState(node)) === 'on') return
 
   const backup = new UpgradeBackup({
     archives: {
@@ -178,21 +173,16 @@ async function switchFeaturesOn(
     isWanted: config.state.upgradeBackup,
     version: readVersion(),
     logger,
-    hasFeaturesOff: async () => true,
+    cluster: node,
   })
   await backup.beforeFeatures().catch((cause: Error) => {
     throw new MemberError('backup_failed', cause.message, { cause })
   })
 
   await node.raiseFloor()
-  for (const groupId of node.groups) await switchGroup(node, groupId)
+  if (isHoldInForce(config.upgrade.holdUpgrade)) return
+  await switchFeaturesOn(node)
   logger.warn('features_switched_on', {
-    effect: 'members need all features of this version, so an older version can no longer open this data',
+    effect: 'an older version can no longer open this data',
   })
-}
-
-async function switchGroup(cluster: Cluster, groupId: Cluster['groups'][number]): Promise<void> {
-  const { settings } = await cluster.read(reads.house, { groupId })
-  const reply = await cluster.propose(groupId, { type: 'configure_house', settings, features: knownFeatures })
-  if (!reply.ok) throw new MemberError(reply.code, `the features could not be switched on: ${reply.code}`)
 }

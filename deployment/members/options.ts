@@ -6,6 +6,7 @@ import { loadWebhookKey, type NotifierConfig } from '../../services/notifier/ind
 import type { BackupConfig } from '../backup/settings.ts'
 import type { afterSaleSection } from '../process/after-sale-settings.ts'
 import type { RoleOptions } from '../process/role.ts'
+import type { upgradeSection } from '../upgrade/settings.ts'
 import type { MemberConfig } from './settings.ts'
 import type { KeyFile } from './shared-keys.ts'
 
@@ -16,6 +17,7 @@ export type MemberOptions = RoleOptions<{
   readonly notifier: NotifierConfig
   readonly backup: BackupConfig
   readonly afterSale: ConfigOf<typeof afterSaleSection.settings>
+  readonly upgrade: ConfigOf<typeof upgradeSection.settings>
   readonly state: Readonly<
     Record<'acceptClock' | 'ledger' | 'upgradeBackup', boolean> & { groupCount: number }
   >

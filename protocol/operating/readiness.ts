@@ -27,6 +27,7 @@ const readinessCheck = z.strictObject({
     'texts',
     'after-sale',
     'parked',
+    'upgrade',
     ...watchedServices,
   ]),
   state: z.enum(['well', 'warning', 'fault']),

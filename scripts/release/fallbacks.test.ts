@@ -1,13 +1,24 @@
 /** Code for the processes of an earlier release expires together with the support for that release. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, expectTypeOf, test } from 'vitest'
 import { oldestPeer } from '../../lib/wire/oldest-peer.ts'
-import { featureNameOf } from '../../state-cluster/machine/core/features.ts'
+import type { PageFeature } from '../../protocol/http/page-answers.ts'
+import { featureNameOf, type NewFeatureName } from '../../state-cluster/machine/core/features.ts'
 import { root } from '../../tests/support/processes.ts'
 import { isAtLeast, lastRelease, readPart } from '../../tests/support/releases.ts'
 
-const folders = ['clients/web', 'cmd', 'deployment', 'lib', 'monitor', 'server', 'services', 'state-cluster']
+const folders = [
+  'clients',
+  'cmd',
+  'deployment',
+  'lib',
+  'monitor',
+  'protocol',
+  'server',
+  'services',
+  'state-cluster',
+]
 
 const sources = folders.flatMap((folder) =>
   readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
@@ -32,6 +43,12 @@ test('COMPAT14: the oldest peer is the last release, and its feature tells it fr
   expect(oldestPeer.release).toBe(lastRelease().version)
   expect(knowsFeature(oldestPeer.release, oldestPeer.feature)).toBe(true)
   expect(knowsFeature(lastRelease(oldestPeer.release).version, oldestPeer.feature)).toBe(false)
+})
+
+test('COMPAT14: servers and pages can ask only about features above the floor', () => {
+  expectTypeOf<'auction_formats'>().not.toExtend<NewFeatureName>()
+  expectTypeOf<'delivered_notices'>().not.toExtend<NewFeatureName>()
+  expectTypeOf<Exclude<PageFeature, NewFeatureName>>().toBeNever()
 })
 
 test('COMPAT14: no fallback serves a release that the handshake refuses', () => {

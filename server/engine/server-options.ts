@@ -45,6 +45,8 @@ export interface EngineOptions {
   readonly readBackupHealth?: () => Promise<BackupHealth>
   /** Runs before new features are switched on. If it rejects, they stay off, and the operator sees its message. */
   readonly beforeUpgrade?: () => Promise<void>
+  /** Says what keeps the features of this release off, if anything does. */
+  readonly readUpgradeWait?: () => UpgradeWait | undefined
   /** The sets of members that have signed the ledger. */
   readonly listSigners?: () => readonly PastSigners[]
   /** Absent unless this server is a member. */
@@ -59,6 +61,14 @@ export interface EngineOptions {
   readonly webDir?: string
   /** Records how calls to outside services end. Without it, the readiness checks leave those services out. */
   readonly outside?: OutsideCalls | undefined
+}
+
+export interface UpgradeWait {
+  readonly cause: 'held' | 'outdated' | 'settling' | 'backup_failing'
+  /** By cause: the hold's release, the names of the processes, the time of the switch, or the whole message. */
+  readonly detail: string
+  /** The features have been off for a day. */
+  readonly isOverdue: boolean
 }
 
 /** `size` is absent while they still sign. */

@@ -6,6 +6,7 @@
  */
 import { assert } from '../../lib/runtime/assert.ts'
 import { loadProfiles } from '../../lib/runtime/load-tuning.ts'
+import { timelineIn } from '../../lib/wire/cluster-id.ts'
 import { TransportError } from '../../lib/wire/errors.ts'
 import { type Cluster, ClusterError } from '../cluster.ts'
 import { type Migrated, migratingFolder } from '../migration/index.ts'
@@ -30,6 +31,8 @@ export interface SingleNodeOptions extends HostOptions {
 export interface SingleNode extends Cluster {
   readonly clusterId: string
   readonly backupSource: BackupSource
+  /** Whether the folder has come from a backup or a recovery, and has not run since. */
+  readonly isRestored: boolean
   /** Ends `holdsFloor`. Resolves when every group has the floor and takes commands. */
   raiseFloor(): Promise<void>
   load(): HostLoad
@@ -48,6 +51,11 @@ export async function openSingleNode(options: SingleNodeOptions): Promise<Single
   let holdsFloor = options.holdsFloor === true
   const host = await openHost({ ...options, folder }, { ...aloneIn(options), holdsFloor: () => holdsFloor })
 
+  const isRestored = host.replicas.some(({ applied }) => {
+    const timeline = timelineIn(host.clusterId)
+    return timeline !== undefined && timeline !== applied.state.house.timeline
+  })
+
   async function raiseFloor(): Promise<void> {
     holdsFloor = false
     await host.whenLeading()
@@ -56,7 +64,7 @@ export async function openSingleNode(options: SingleNodeOptions): Promise<Single
   try {
     host.start(false)
     await host.whenLeading()
-    return Object.assign(host, { backupSource: new BackupSource(host), raiseFloor })
+    return Object.assign(host, { backupSource: new BackupSource(host), isRestored, raiseFloor })
   } catch (error) {
     await host.close()
     // A replica that failed while it was opened gives the reason as its cause.

@@ -191,7 +191,6 @@ export class Load {
   readonly #accepted: TimedBid[] = []
   /** When the first bidder saw the end of an auction (performance.now). */
   readonly #endsSeen = new Map<string, number>()
-  #hasRecovery = false
   #isClosedByOperator = false
 
   private constructor(options: LoadOptions, webhooks: WebhookReceiver | undefined) {
@@ -210,8 +209,7 @@ export class Load {
       webhookKeyFile === undefined ? undefined : await WebhookReceiver.open(webhookKeyFile, listenForWebhooks)
     const load = new Load(options, webhooks)
     // With the default recovery time, no auction would close while the faults of a drill follow each other.
-    load.#hasRecovery = (await load.operator.house()).features.includes('fair_closes')
-    if (load.#hasRecovery) await load.operator.configureHouse({ recoveryMs: 5_000 })
+    await load.operator.configureHouse({ recoveryMs: 5_000 })
     for (let at = 0; at < bidders; at++) {
       const { id, token } = await load.operator.registerBuyer({
         name: `Bidder ${at}`,
@@ -450,7 +448,7 @@ export class Load {
       bids,
       watched: this.#watched,
       privately: this.#privately,
-      hasRecovery: this.#hasRecovery,
+      hasRecovery: true,
       outages,
       ...(sale !== undefined && { sale }),
     }

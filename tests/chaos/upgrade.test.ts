@@ -7,7 +7,7 @@ import { testSeed as seed } from '../support/seed.ts'
 import { describeReport, optionsOfTest } from './drill.ts'
 import { playUpgrade } from './upgrade.ts'
 
-test(`COMPAT4, COMPAT9, COMPAT11, HOUSE6: a cluster is upgraded under load and loses nothing (seed ${seed})`, async () => {
+test(`COMPAT4, COMPAT9, COMPAT11, COMPAT15, HOUSE6: a cluster is upgraded under load and loses nothing (seed ${seed})`, async () => {
   const report = await playUpgrade(
     {
       hasNotifier: false,

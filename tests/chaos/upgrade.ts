@@ -2,18 +2,26 @@
  * Chaos test: a rolling upgrade under load, from the latest release fixture to this build.
  *
  *     nodes ─► servers ─► monitors ─► notifier        one at a time; half way a node is killed
- *     some go back to the release and return ─► a feature is switched on ─► the release is refused
+ *     some go back to the release and return ─► the hold ends ─► the features switch on ─► the release is refused
  *
- * The newer build gets an extra dummy feature, so that there is always one to switch on.
+ * The newer build gets an extra dummy feature, so that there is always one to switch on, and waits seconds instead of
+ * ten minutes.
  *
  * No bid may be lost, duplicated or refused because of the upgrade, and no monitor may declare a server dead.
  * While any process runs the old release, the feature must stay off and the response must name that process.
  *
- * Source: docs/operating/compatibility.md; docs/internals/spec.md COMPAT4, COMPAT9 to COMPAT11, HOUSE6.
+ * Source: docs/operating/compatibility.md; docs/internals/spec.md COMPAT4, COMPAT9 to COMPAT11, COMPAT15, HOUSE6.
  */
 import { join } from 'node:path'
 import { call, removeFolder, temporaryFolder, until } from '../support/processes.ts'
-import { currentBuild, lastRelease, unpackBuild, unpackRelease, withFeature } from '../support/releases.ts'
+import {
+  currentBuild,
+  lastRelease,
+  unpackBuild,
+  unpackRelease,
+  withFeature,
+  withSwitchAfter,
+} from '../support/releases.ts'
 import type { Station } from '../support/station.ts'
 import { type Drill, type DrillOptions, type DrillReport, play, type Scene, type Stage } from './drill.ts'
 import { killLeader, restart, startAgain } from './faults.ts'
@@ -39,7 +47,7 @@ export async function playUpgrade(
     const builds: Builds = {
       older: unpackRelease(release, join(folder, 'older')),
       newer: unpackBuild(
-        withFeature(currentBuild(), feature.name, feature.number),
+        withSwitchAfter(withFeature(currentBuild(), feature.name, feature.number), 1_000),
         'newer',
         join(folder, 'newer'),
       ),
@@ -48,7 +56,7 @@ export async function playUpgrade(
     const scenery = {
       name: 'upgrade',
       ...whole,
-      env: patient,
+      env: { ...patient, HOLD_MARTILLO_UPGRADE: release.version },
       auctions: opening,
       ...stage,
       mainOf: () => builds.older,
@@ -80,7 +88,7 @@ async function upgrade(scene: Scene, builds: Builds, backCount: number): Promise
   if (returning.length > 0) await staysOff(scene, returning)
   for (const station of returning) await restart(scene, station, newer)
   scene.count('wentBack', returning.length)
-  await switchOn(scene)
+  await endHold(scene)
   await Promise.all([nodes[0], servers[0], monitors[0]].map((station) => isRefused(scene, station, builds)))
 }
 
@@ -104,18 +112,18 @@ async function staysOff(scene: Scene, behind: readonly Station[]): Promise<void>
 const nameInCluster = (name: string): string =>
   name.startsWith('node-') ? `state:${name.slice(5)}` : `${name.split('-')[0]}:${name}`
 
-/**
- * Switches the feature on. Like an operator, it retries while a node that has just started is not reachable
- * yet.
- */
-async function switchOn(scene: Scene): Promise<void> {
-  let answer: Awaited<ReturnType<typeof configure>> | undefined
-  await until('the feature is on', async () => {
-    answer = await configure(scene)
-    return answer.status !== 422 || !String(answer.body['detail']).includes('not reached')
-  })
-  const features = answer?.body['features'] as readonly string[] | undefined
-  if (features?.includes(feature.name) !== true) throw new Error(`not switched on: ${JSON.stringify(answer)}`)
+/** Restarts a server without the hold, and waits until it has switched the features on by itself. */
+async function endHold(scene: Scene): Promise<void> {
+  const server = scene.cluster.servers[0] as Station
+  async function listFeaturesOff(): Promise<readonly string[] | undefined> {
+    const { body } = await call(server.url, 'GET', '/house', { token: scene.cluster.operatorToken() })
+    return body['featuresOff'] as readonly string[] | undefined
+  }
+  if ((await listFeaturesOff())?.length === 0) scene.missed.push('switched on in spite of the hold')
+
+  await server.stop()
+  await server.start({ HOLD_MARTILLO_UPGRADE: undefined })
+  await until('the features are on', async () => (await listFeaturesOff())?.length === 0)
   scene.count('featuresSwitchedOn')
 }
 

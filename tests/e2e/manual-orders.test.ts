@@ -207,7 +207,6 @@ test.skipIf(!hasPostgres)(
     expect(await read(await sell(house, token))).toMatchObject({ state: 'created', waitsForStaff: true })
     expect(await read(old)).toMatchObject(simulated)
 
-    await run(house, 'house', 'configure', '--upgrade')
     await expect
       .poll(() => run(house, 'doctor'), patience)
       .toMatch(/^warn +simulation +A clock .* payment of \$5.00 and delivery/m)

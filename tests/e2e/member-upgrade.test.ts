@@ -1,12 +1,9 @@
 /** Members of a release move to this build: all together from their stored folders, and one at a time during bidding. */
-import { randomUUID } from 'node:crypto'
+import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { beforeAll, expect, onTestFinished, test } from 'vitest'
-import { type BidRecord, compareWithHistory } from '../../clients/cli/demo/bid-records.ts'
-import type { AuctionId, RequestId } from '../../protocol/ids.ts'
-import { createLot, type Lot, readLot } from '../support/backups.ts'
-import { houseHttp, openSession } from '../support/bidder.ts'
+import type { AuctionId } from '../../protocol/ids.ts'
+import { createLot, type Lot, readLot, restoreWith } from '../support/backups.ts'
 import {
   createKeptMachines,
   type KeptMembers,
@@ -16,15 +13,21 @@ import {
 import { comparable, exchange, setClockAfter } from '../support/kept-start.ts'
 import { startMailServer } from '../support/mail-server.ts'
 import { type Machine, Members, untilSafe } from '../support/members.ts'
-import { beside, builtMain, until } from '../support/processes.ts'
+import { builtMain } from '../support/processes.ts'
 import {
+  currentBuild,
   hasPart,
+  holdUpgrade,
   keptReleases,
   lastRelease,
   readPart,
+  unpackBuild,
   unpackFiles,
   unpackRelease,
+  withFeature,
+  withSwitchAfter,
 } from '../support/releases.ts'
+import { startBidding } from '../support/steady-bidding.ts'
 
 beforeAll(async () => {
   await reserveKeptPorts()
@@ -44,8 +47,12 @@ async function unpackMembers(version: string) {
   const machines = await createKeptMachines(members)
   const env = setClockAfter(kept.killedAtMs, members.folder)
 
-  async function start(some: readonly Machine[], main = builtMain()): Promise<void> {
-    await Promise.all(some.map((machine) => machine.start({ env, main })))
+  async function start(
+    some: readonly Machine[],
+    main = builtMain(),
+    more: NodeJS.ProcessEnv = {},
+  ): Promise<void> {
+    await Promise.all(some.map((machine) => machine.start({ env: { ...env, ...more }, main })))
     for (const machine of machines) await untilSafe(machine)
   }
   return { folder: members.folder, kept, lot, machines, start }
@@ -62,46 +69,6 @@ async function saveMailSettings(machine: Machine, user: string): Promise<void> {
   await expect.poll(() => machine.ask('POST', '/house/setup/mail', body)).toMatchObject({ status: 200 })
 }
 
-/** Bidders on different members outbid each other until `stop`, which resolves with their acknowledged bids. */
-function startBidding(machines: readonly Machine[], tokens: readonly string[], auctionId: AuctionId) {
-  const urls = machines.map(({ url }) => url)
-  const bidders = tokens.map((token, at) => {
-    const session = openSession(urls[at] as string, token, 'json', { otherUrls: urls.toSpliced(at, 1) })
-    onTestFinished(() => session.close())
-    return { records: [] as BidRecord[], session, token }
-  })
-  let count = 0
-  let isStopped = false
-
-  async function bid(): Promise<void> {
-    while (!isStopped)
-      for (const { records, session } of bidders) {
-        const request = { amount: 100_000 * (count + 1), requestId: randomUUID() as RequestId }
-        const outcome = await session.placeBid({ ...request, auctionId, kind: 'exact' })
-        if (outcome.type !== 'bid_accepted') throw new Error(`a bid was refused: ${JSON.stringify(outcome)}`)
-        records.push({ ...request, outcome: 'accepted', seq: outcome.seq })
-        count++
-        await sleep(100)
-      }
-  }
-  const load = beside(bid())
-
-  return {
-    untilMoreBids(): Promise<void> {
-      const goal = count + 4
-      return until('more bids are acknowledged', () => {
-        load.check()
-        return count >= goal
-      })
-    },
-    async stop() {
-      isStopped = true
-      await load.done
-      return { bidders, count }
-    },
-  }
-}
-
 test.each(keptReleases().filter(({ version }) => hasPart(version, 'members-killed')))(
   'COMPAT1: the folders of three members of $version open whole',
   async ({ version }) => {
@@ -116,20 +83,26 @@ test.each(keptReleases().filter(({ version }) => hasPart(version, 'members-kille
   },
 )
 
-test('COMPAT4: three members of the last release upgrade one at a time while bids arrive, can go back, and lose nothing', async () => {
+test('COMPAT4, COMPAT15: three members of the last release upgrade while bids arrive, go back under the hold, and finish by themselves', async () => {
   const release = lastRelease()
   const { folder, kept, lot, machines, start } = await unpackMembers(release.version)
   const previous = unpackRelease(release, join(folder, 'release'))
+  const build = withSwitchAfter(withFeature(currentBuild(), 'test_feature', 65_000), 1_000)
+  const next = unpackBuild(build, 'next', join(folder, 'next'))
   await start(machines, previous)
   const auctionId = lot.id as AuctionId
-  const bidding = startBidding(machines, kept.bidders, auctionId)
+  const bidding = startBidding(
+    machines.map(({ url }) => url),
+    kept.bidders,
+    auctionId,
+  )
 
   const newLots: Lot[] = []
   for (const machine of machines) {
     await bidding.untilMoreBids()
     await machine.stop()
     await bidding.untilMoreBids()
-    await start([machine])
+    await start([machine], next, holdUpgrade())
     // A picture needs a majority, so members of both versions must take it.
     newLots.push(await createLot(machine.url, machine.house.operatorToken()))
   }
@@ -138,25 +111,29 @@ test('COMPAT4: three members of the last release upgrade one at a time while bid
   const [, , returning] = machines
   await saveMailSettings(returning, 'upgraded')
   await returning.stop()
-  await start([returning], previous)
+  await start([returning], previous, holdUpgrade())
   await bidding.untilMoreBids()
   for (const newLot of newLots) await expectWhole(returning, newLot, 0, 'upgraded')
   await saveMailSettings(returning, 'house')
   await returning.stop()
-  await start([returning])
 
-  await expect
-    .poll(() => machines[0].ask('POST', '/house', { features: 'all' }))
-    .toMatchObject({ status: 200 })
+  // Without the hold, nobody presses anything.
+  await start([returning], next)
+  await expect.poll(() => machines[0].ask('GET', '/house')).toMatchObject({ body: { featuresOff: [] } })
   await bidding.untilMoreBids()
-  const { bidders, count } = await bidding.stop()
+  const count = await bidding.stop()
 
   for (const machine of machines) {
     await expectWhole(machine, lot, 2 + count)
     for (const newLot of newLots) await expectWhole(machine, newLot, 0)
-    for (const { records, token } of bidders) {
-      const audit = await compareWithHistory(records, auctionId, houseHttp(machine.url, token))
-      expect(audit).toEqual({ acknowledged: count / 2, lost: 0, wrong: 0, unanswered: 0 })
-    }
+    await bidding.expectNoneLost(machine.url)
   }
+
+  const backups = join(returning.dataDir, 'before-upgrade')
+  const file =
+    readdirSync(backups).find((name) => name.includes('-next-features.')) ?? expect.fail('no backup')
+  const restored = await restoreWith(previous, join(backups, file), join(folder, 'restored'))
+  expect(await readLot(restored.url, lot)).toMatchObject({ hasPicture: true })
+  for (const newLot of newLots)
+    expect(await readLot(restored.url, newLot)).toEqual({ bidCount: 0, hasPicture: true })
 })

@@ -1,23 +1,13 @@
-/** The setup operations of a real `martillo start`, and its backups before an upgrade. The first tests build on each other. */
-import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+/** The setup operations of a real `martillo start`. The first tests build on each other. */
+import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import type { ReadinessCheck } from '../../protocol/operating/readiness.ts'
-import { createLot, folderForTest, houseForTest, runJson, untilShipped } from '../support/backups.ts'
+import { createLot, runJson, untilShipped } from '../support/backups.ts'
 import { startMailServer } from '../support/mail-server.ts'
 import { mailPassword, startOutsideServices } from '../support/outside-services.ts'
-import {
-  call,
-  collect,
-  martillo,
-  removeFolder,
-  spawnMartillo,
-  startHouse,
-  succeeded,
-  temporaryFolder,
-} from '../support/processes.ts'
-import { currentBuild, lastRelease, unpackBuild, unpackRelease, withFeature } from '../support/releases.ts'
+import { call, martillo, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { hasStripeMock, startStripeMock } from '../support/stripe/stripe-mock.ts'
 
 const outside = await startOutsideServices()
@@ -183,33 +173,3 @@ test.for([{ MARTILLO_OFFICE_SETUP: 'false' }, { MARTILLO_DRILL: 'true' }])(
     expect(countContacts()).toEqual(before)
   },
 )
-
-test('an upgrade takes backups that the previous release can restore, and waits if it cannot', async () => {
-  const own = folderForTest()
-  const data = join(own, 'data')
-  const main = unpackRelease(lastRelease(), join(own, 'previous'))
-  const old = await houseForTest({ dataDir: data, main })
-  await createLot(old.url, old.operatorToken())
-  await old.stop()
-  // This build may have no feature that the release lacks, so it gets one.
-  const next = unpackBuild(withFeature(currentBuild(), 'test_feature', 65_000), 'next', join(own, 'next'))
-  const { url, operatorToken } = await houseForTest({ dataDir: data, main: next })
-  const backups = join(data, 'before-upgrade')
-  async function verifyWithPrevious(): Promise<unknown> {
-    const files = readdirSync(backups).map((name) => join(backups, name))
-    return JSON.parse(
-      succeeded(await collect(spawnMartillo(['verify', ...files, '--json'], {}, main)).exit).stdout,
-    )
-  }
-  expect(await verifyWithPrevious()).toMatchObject({ auctions: 1 })
-  await createLot(url, operatorToken())
-  const upgrade = () => martillo(['house', 'configure', '--upgrade', '--url', url, '--data', data])
-  removeFolder(backups)
-  writeFileSync(backups, '')
-  expect((await upgrade()).stderr).toContain('the features stay off')
-  expect((await call(url, 'GET', '/sign-in')).body).toMatchObject({ upgradeWaits: true })
-  rmSync(backups)
-  succeeded(await upgrade())
-  expect(await verifyWithPrevious()).toMatchObject({ auctions: 2 })
-  expect((await call(url, 'GET', '/sign-in')).body).not.toHaveProperty('upgradeWaits')
-})

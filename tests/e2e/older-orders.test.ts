@@ -19,6 +19,7 @@ import { setClockAfter } from '../support/kept-start.ts'
 import { builtMain, type House } from '../support/processes.ts'
 import {
   hasPart,
+  holdUpgrade,
   isAtLeast,
   keptReleases,
   lastRelease,
@@ -35,7 +36,7 @@ const versions = keptReleases()
 type Orders = Awaited<ReturnType<typeof openOrders>>
 
 /** Starts this build on a release's orders. The providers carry out nothing new until the test lets them. */
-async function openOrders(version: string) {
+async function openOrders(version: string, settings: NodeJS.ProcessEnv = {}) {
   const kept: KeptOrders = JSON.parse(readPart(version, 'orders-answers').toString('utf8'))
   const folder = folderForTest()
   chmodSync(folder, 0o755)
@@ -46,7 +47,7 @@ async function openOrders(version: string) {
   const providers = new RecordingProviders()
   providers.done.push(...kept.done)
   providers.chooseStatus = () => 202
-  const env = { ...(await providers.listen()), ...setClockAfter(kept.stoppedAtMs, folder) }
+  const env = { ...(await providers.listen()), ...setClockAfter(kept.stoppedAtMs, folder), ...settings }
   onTestFinished(() => providers.close())
 
   let house: House = await houseForTest({ dataDir, env, main: builtMain() })
@@ -184,7 +185,6 @@ test.runIf(hasPostgres).each(versions)(
   'COMPAT1: the orders of %s go on, and none is charged or shipped twice',
   async (version) => {
     const orders = await openOrders(version)
-    await expect.poll(() => orders.ask('/house', { features: 'all' })).toBeDefined()
     await finishOrders(orders)
   },
 )
@@ -192,7 +192,7 @@ test.runIf(hasPostgres).each(versions)(
 test.runIf(hasPostgres)(
   'COMPAT4: the last release finishes the orders that this build has worked on',
   async () => {
-    const orders = await openOrders(lastRelease().version)
+    const orders = await openOrders(lastRelease().version, holdUpgrade())
     const { ask, pack, providers, readOrders } = orders
 
     // This build charges and packs, and asks the carrier, which leaves the parcels in flight.

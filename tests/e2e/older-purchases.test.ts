@@ -1,15 +1,7 @@
 /** Release 0.3.0 sells lots. After the upgrade they are purchases, with the charges that it showed. */
 import { join } from 'node:path'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
-import {
-  call,
-  type House,
-  martillo,
-  removeFolder,
-  startHouse,
-  succeeded,
-  temporaryFolder,
-} from '../support/processes.ts'
+import { call, type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { keptReleases, type Release, unpackRelease } from '../support/releases.ts'
 
 const folder = temporaryFolder()
@@ -55,14 +47,6 @@ test('PURCHASE6: the sales of release 0.3.0 become purchases, also those of a re
   house = await startHouse({ dataDir })
   expect(kept?.purchases).toMatchObject([{ total: 1_550 }, { total: 1_507 }])
   expect((await ask('GET', `/sales/${kept?.id}/purchases`)).purchases).toMatchObject(kept?.purchases ?? [])
-  const refused = await call(house.url, 'GET', `/auctions/${tender}/purchases`, { token: ann.token })
-  expect([refused.status, refused.body['detail']]).toEqual([404, expect.stringContaining('--upgrade')])
-  succeeded(
-    await martillo(['house', 'configure', '--upgrade'], {
-      MARTILLO_URL: house.url,
-      MARTILLO_DATA_DIR: dataDir,
-    }),
-  )
   await house.stop('SIGKILL')
 
   house = await startHouse({ dataDir })

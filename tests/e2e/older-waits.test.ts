@@ -43,7 +43,6 @@ describe.each(versions)('the waiting work of %s', (version) => {
 
   test('COMPAT1: with the new features, held lots stay held, and the sale waits until a bidder returns', async () => {
     const { ask } = await open()
-    await expect.poll(() => ask('/house', { features: 'all' })).toBeDefined()
 
     for (const { cause, invoiceId, isReleased } of kept.holds) {
       const { balance, lines } = await ask(`/invoices/${invoiceId}`)

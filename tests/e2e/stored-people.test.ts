@@ -51,7 +51,6 @@ test('COPY5, GUEST8, COUPLE1: a rehearsal, a substitute and a link of release 0.
   await house.stop()
 
   house = await startHouse({ dataDir })
-  await send('POST /house', { features: 'all' })
   expect((await send('GET /house')).features).toContain('own_records')
   expect(await readAll([real, practice])).toEqual(stored)
   const renamed = await send(`POST /sales/${practice}/arrivals`, { bidderId: al.id, name: 'Test Person' })

@@ -135,9 +135,7 @@ export class Bugs {
       })
     if (bug.hasThrown) return
     bug.hasThrown = true
-    const isMixed = !node.replicas.every(({ applied }) => applied.state.group.has('agreed_incidents'))
-    for (const name of ['fault.bug', `bugs.${bug.kind}`, ...(isMixed ? ['bugs.withoutFeature'] : [])])
-      counts.add(name)
+    for (const name of ['fault.bug', `bugs.${bug.kind}`]) counts.add(name)
     if (bug.cure === 'confirm') this.#confirm()
     else if (bug.kind !== 'upgrade') this.#later(0, random.pick([30, 300, 6_000]), () => this.#fix(bug))
   }

@@ -13,13 +13,13 @@ import type { Random } from '../../lib/runtime/random.ts'
 import type { Address } from '../../lib/wire/stream.ts'
 import type { Timing } from '../../lib/wire/timing.ts'
 import type { GroupId } from '../../protocol/ids.ts'
-import { type Applied, stateHash } from '../../state-cluster/machine/index.ts'
+import type { LinkBackend } from '../../state-cluster/link/backend.ts'
+import { type Applied, knownFeatures, stateHash } from '../../state-cluster/machine/index.ts'
 import type { HostTransport } from '../../state-cluster/node/host.ts'
 import { type NodeNote, type OpenNode, openNode } from '../../state-cluster/node/node.ts'
 import { snapshotLimits } from '../../state-cluster/peers/snapshot-limits.ts'
 import type { Message } from '../../state-cluster/raft/index.ts'
 import { isDiskFault, type Machine } from '../../state-cluster/replica/applied-state.ts'
-import { isDecision } from '../../state-cluster/replica/decisions.ts'
 import type { Replica } from '../../state-cluster/replica/replica.ts'
 import type { DataFolder } from '../../state-cluster/storage/data-folder.ts'
 import type { HostClock } from './clock.ts'
@@ -175,11 +175,25 @@ export class SimNode {
         machine: (groupId) => this.#machine(process, groupId),
         snapshots: { ...snapshotLimits, chunkBytes: options.snapshotChunkBytes, stallMs: 3_000 },
         around: (network) => this.#around(process, timing, network),
-        backend: (backend) => plant?.backend?.(backend) ?? backend,
+        backend: (backend) => plant?.backend?.(this.#gate(backend)) ?? this.#gate(backend),
         needed: (index) => plant?.needed?.(index) ?? index,
         features: (known) => (options.isUpgraded ? [] : known),
       },
     })
+  }
+
+  /** Few commands wait for a feature above the floor. So auctions of other formats stand in for them, and are refused meanwhile. */
+  #gate(backend: LinkBackend): LinkBackend {
+    return {
+      ...backend,
+      admits: (groupId, command) => {
+        const replica = this.replicas[groupId]
+        const isOff =
+          replica !== undefined && replica.applied.state.group.features.length < knownFeatures.length
+        const isNew = command.type === 'create_auction' && command.terms.format !== 'english'
+        return isOff && isNew && replica.status().ready ? false : backend.admits(groupId, command)
+      },
+    }
   }
 
   #folder(process: Process): DataFolder {
@@ -268,11 +282,6 @@ export class SimNode {
       this.disk.damage !== 'folderLost' || !(leads || promises || type === 'MsgVote'),
       'a lost folder takes no part',
       () => `${this.host} has lost its folder, and sends ${JSON.stringify(message)}`,
-    )
-    context.checks.hold(
-      context.options.hasOldNode !== true || !message.entries.some(isDecision),
-      'nothing ends without a cause',
-      () => `${this.host} sends a decision, which the previous release cannot read`,
     )
     const replica = this.replicas[groupId]
     if (this.disk.damage === 'oldCopy' && replica && this.#promises.isBroken(replica, message)) {

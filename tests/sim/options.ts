@@ -75,12 +75,10 @@ export interface SimOptions {
   /** Commands of traders per virtual second, on average; 0: there is no exchange. */
   readonly ordersPerSecond: number
   /**
-   * Whether the deployment starts as if upgraded, with every numbered feature off until the operator enables
+   * Whether the deployment starts as if upgraded, with the features above the floor off until the operator enables
    * it.
    */
   readonly isUpgraded: boolean
-  /** With `isUpgraded`: a node still runs the release before `agreed_incidents`, so that feature stays off. */
-  readonly hasOldNode?: boolean
   /** The duration of most auctions. */
   readonly durationMs: readonly [least: number, most: number]
   readonly network: {

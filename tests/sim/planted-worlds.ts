@@ -261,15 +261,13 @@ export function withQuickArchives(drawn: SimOptions): SimOptions {
   }
 }
 
-/** Many bids that throw, beside the faults that the seed drew. A quarter of the clusters have two releases. */
+/** Many bids that throw, beside the faults that the seed drew. */
 export function withManyBugs(drawn: SimOptions): SimOptions {
-  const hasOldNode = drawn.seed % 4 === 0
   return {
     ...drawn,
     buyers: 0,
     formats: ['english'],
     auctionsPerMinute: 30,
     rates: { ...drawn.rates, bug: 40 },
-    ...(hasOldNode && { hasOldNode, isUpgraded: true, configuresPerMinute: upgradesPerMinute }),
   }
 }

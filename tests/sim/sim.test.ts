@@ -232,12 +232,7 @@ describe('the simulator', { timeout: 600_000 }, () => {
   it.runIf(isLongRun)(
     'SIM2, INCIDENT5 and INCIDENT7: bids throw on all nodes or on some, and nothing is lost',
     async () => {
-      let unseen = [
-        'rare.incident.command',
-        'rare.entry_kept',
-        'bugs.crashesInRecovery',
-        'bugs.withoutFeature',
-      ]
+      let unseen = ['rare.incident.command', 'rare.entry_kept', 'bugs.crashesInRecovery']
       // Each change of the workload changes what a seed produces, so the rare cases may need further seeds.
       for (let seed = 3; seed <= 30 && unseen.length > 0; seed++) {
         const result = await play({ seed, minutes: 0.5, world: plantNamed('failure-mark-not-kept') })

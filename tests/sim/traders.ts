@@ -93,7 +93,6 @@ export class Traders {
     const insist = (command: Command): void =>
       this.#send(command, (reply) => {
         if (reply.ok && --left === 0) this.#inSteps(others, done)
-        // In an upgraded deployment, the exchange is refused until the operator enables it.
         if (!reply.ok && !this.#isStopped) this.#context.world.schedule(patienceMs, () => insist(command))
       })
     for (const command of first) insist(command)

@@ -6,9 +6,11 @@ import { startLocalS3 } from './local-queue.ts'
 import { padPng, smallPng } from './pictures.ts'
 import {
   call,
+  collect,
   type House,
   martillo,
   removeFolder,
+  spawnMartillo,
   startHouse,
   succeeded,
   temporaryFolder,
@@ -25,6 +27,12 @@ export async function houseForTest(options: Parameters<typeof startHouse>[0]): P
   const house = await startHouse(options)
   onTestFinished(async () => void (await house.stop()))
   return house
+}
+
+/** Restores a backup with the build at `main`, as a drill, and starts that build on it. */
+export async function restoreWith(main: string, backup: string, dataDir: string): Promise<House> {
+  succeeded(await collect(spawnMartillo(['restore', backup, '--drill', '--data', dataDir], {}, main)).exit)
+  return await houseForTest({ dataDir, main })
 }
 
 /** Runs a command that must succeed, and parses its line of JSON. */

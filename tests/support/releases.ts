@@ -136,15 +136,23 @@ export const hashOfBuild = (build: Build): string =>
  * older side of an upgrade, without a dummy feature in production. `number` must exceed all released numbers.
  */
 export function withFeature(build: Build, name: string, number: number): Build {
-  // This text occurs only in the build's table of feature numbers.
-  const first = 'auction_formats: 1,'
-  const found = [...build].filter(([, text]) => text.includes(first))
-  if (found.length !== 1) throw new Error(`${found.length} files have a table of features, not one`)
-  return new Map([
-    ...build,
-    ...found.map(([path, text]) => [path, text.replace(first, `${name}: ${number}, ${first}`)] as const),
-  ])
+  return editBuild(build, 'auction_formats: 1,', (first) => `${name}: ${number}, ${first}`)
 }
+
+/** Returns a copy of the build in which a cluster switches its features on after `waitMs`, instead of ten minutes. */
+export function withSwitchAfter(build: Build, waitMs: number): Build {
+  return editBuild(build, 'clusterSettleMs: 6e5', () => `clusterSettleMs: ${waitMs}`)
+}
+
+/** Returns a copy of the build in which `text` is replaced. Throws unless it occurs exactly once. */
+export function editBuild(build: Build, text: string, replace: (text: string) => string): Build {
+  const count = [...build.values()].reduce((sum, code) => sum + code.split(text).length - 1, 0)
+  if (count !== 1) throw new Error(`the build has ${JSON.stringify(text)} ${count} times, not once`)
+  return new Map([...build].map(([path, code]) => [path, code.replace(text, replace)]))
+}
+
+/** The setting that keeps the way back to the last release. */
+export const holdUpgrade = (): NodeJS.ProcessEnv => ({ HOLD_MARTILLO_UPGRADE: lastRelease().version })
 
 /** Writes a build into a new folder, and returns the path of its `main.js`. */
 export function unpackBuild(build: Build, version: string, folder: string): string {

@@ -11,7 +11,6 @@ import { useLive } from '../base/ui/use-live.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { DialogHost } from '../staff/dialog-host.tsx'
 import { useIsOperator } from '../staff/parts.tsx'
-import { UpgradeNotice } from '../staff/upgrade-notice.tsx'
 import { ProblemsNotice, ProblemsPage } from './cards/problems.tsx'
 import { CardsOn } from './cards/state.ts'
 import { CataloguePage } from './catalogue/catalogue-page.tsx'
@@ -51,6 +50,7 @@ import { SettlementPage } from './settlement/settlement-page.tsx'
 import { ReadinessNotice, ReadyPage } from './setup/readiness.tsx'
 import { SetupPage } from './setup/setup-page.tsx'
 import { TextsPage } from './setup/texts-page.tsx'
+import { UpgradeNotice } from './setup/upgrade-notice.tsx'
 import { NewSalePage, WelcomePage } from './site/first-run.tsx'
 import { UnfinishedWorkNotice } from './unfinished-work-notice.tsx'
 
@@ -91,7 +91,7 @@ export function Office({ route }: { readonly route: Route }): JSX.Element {
       {isOperator && <UnfinishedWorkNotice />}
       <LimitsNotice />
       {isOperator && pageName(route) !== 'ready' && !methods.data?.replaced && <ReadinessNotice />}
-      {methods.data?.upgradeWaits && <UpgradeNotice />}
+      {isOperator && methods.data?.upgradeWaits && <UpgradeNotice />}
       {pageName(route) !== 'payments' && <ProblemsNotice />}
       <CardsOn.Provider value={methods.data?.cards === true && !('id' in route && isPractice(route.id))}>
         <DialogHost>

@@ -2,7 +2,6 @@
 export const spanish: Readonly<Record<string, string>> = {
   'A bid is late in the last (minutes)': 'Una puja es tardía en los últimos (minutos)',
   'Time to respond (minutes)': 'Tiempo para responder (minutos)',
-  'Ask an operator to switch them on.': 'Pide a un operador que las active.',
   'Enter a number.': 'Escribe un número.',
   'After a server fails, no lot closes for the recovery time. Enter 0 for hard deadlines.':
     'Tras el fallo de un servidor, ningún lote cierra durante el tiempo de recuperación. Escriba 0 para plazos estrictos.',

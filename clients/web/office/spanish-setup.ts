@@ -83,6 +83,14 @@ export const spanish: Readonly<Record<string, string>> = {
   'No order is parked.': 'No hay pedidos detenidos.',
   'Parked orders cannot be counted while a service is down.':
     'No se pueden contar los pedidos detenidos mientras un servicio no funciona.',
+  Upgrade: 'Actualización',
+  'The new features and fixes are off, because HOLD_MARTILLO_UPGRADE keeps the way back to {0}.':
+    'Las funciones y correcciones nuevas están desactivadas, porque HOLD_MARTILLO_UPGRADE permite volver a {0}.',
+  'The new features and fixes are off until these processes run the new version: {0}.':
+    'Las funciones y correcciones nuevas están desactivadas hasta que estos procesos usen la versión nueva: {0}.',
+  'The new features and fixes switch on by themselves: {0}.':
+    'Las funciones y correcciones nuevas se activan solas: {0}.',
+  'The upgrade needs a backup: {0}': 'La actualización necesita una copia de seguridad: {0}',
   'Parked orders, which wait for a person: {0}.': 'Pedidos detenidos, que esperan a una persona: {0}.',
   'Disk space': 'Espacio en disco',
   'In order': 'En orden',

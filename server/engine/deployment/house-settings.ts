@@ -72,8 +72,11 @@ export async function configureHouse(
     return problemAnswer('field_invalid', { detail: 'name a setting, or features, to change' })
   if (asked.timeZone && !isTimeZone(asked.timeZone))
     return problemAnswer('terms_invalid', { detail: `timeZone ${timeZoneError}` })
-  const fault = features === undefined ? undefined : await upgradeFault(cluster)
-  if (fault !== undefined) return problemAnswer('terms_invalid', { detail: fault })
+  const outdated = features === undefined ? undefined : await nameOutdatedProcesses(cluster)
+  if (outdated !== undefined) {
+    const detail = `all processes must run this version first, and these do not: ${outdated}`
+    return problemAnswer('terms_invalid', { detail })
+  }
   const wanted = features === undefined ? [] : knownFeatures
   const isWanted = (version: string): boolean =>
     ifMatch === '' || /^\s*\*\s*$/.test(ifMatch) || ifMatch.includes(`"${version}"`)
@@ -106,14 +109,16 @@ export async function configureHouse(
  * Names the processes that do not know all features of this build. A node that applies an unknown feature
  * exits, so they block the upgrade.
  */
-async function upgradeFault(cluster: Groups): Promise<string | undefined> {
+export async function nameOutdatedProcesses(
+  cluster: Pick<Cluster, 'processes'>,
+): Promise<string | undefined> {
   const processes = await cluster.processes()
   const isBehind = ({ features = [] }: ClusterProcess): boolean =>
     knownFeatures.some((feature) => !features.includes(feature))
   const behind = processes.filter(isBehind)
   if (behind.length === 0) return undefined
   const names = behind.map(({ name, features }) => (features === undefined ? `${name} (not reached)` : name))
-  return `all processes must run this version first, and these do not: ${names.slice(0, namesMax).join(', ')}`
+  return names.slice(0, namesMax).join(', ')
 }
 
 function changedSince(version: string): HttpAnswer {

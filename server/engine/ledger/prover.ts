@@ -67,10 +67,7 @@ export class Prover {
 
   async ledgerOf(groupId: GroupId) {
     const ledger = await this.cluster.read(reads.ledger, { groupId })
-    return (
-      ledger ??
-      notFound('the ledger is not enabled: see MARTILLO_LEDGER, and `martillo house configure --upgrade`')
-    )
+    return ledger ?? notFound('the ledger is not enabled: see MARTILLO_LEDGER')
   }
 
   /** Waits for a signed checkpoint that covers `position`, or by default the whole current ledger. */

@@ -12,7 +12,6 @@ import { findTextState } from '../../../protocol/office/text-kinds.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { findRehearsalOf } from '../../../protocol/sales/practice.ts'
 import { type Cluster, type PaddleView, reads, type SaleView } from '../../../state-cluster/index.ts'
-import { isPeopleOn, peopleOffAnswer } from '../../engine/access/features.ts'
 import { owns, subjectOf } from '../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
@@ -29,7 +28,6 @@ export function reachHandlers(channels: Channels) {
 
     async listUnreached(call, _, sale) {
       const { kind } = call.query
-      if (!(await isPeopleOn(call.cluster))) return peopleOffAnswer()
       return jsonAnswer(
         200,
         await (kind === 'OUTBID'
@@ -51,7 +49,7 @@ async function showReach(channels: Channels, call: Call): Promise<HttpAnswer> {
   const { obstacle } = reach
 
   const offers: ReachBody['offers'][number][] = []
-  if (obstacle !== undefined && findRehearsalOf(subject) === undefined && (await isPeopleOn(cluster))) {
+  if (obstacle !== undefined && findRehearsalOf(subject) === undefined) {
     if (findTextState(person) !== 'stopped' && (await channels.texts?.readAccount())) offers.push('text')
     if (channels.notifications?.pushKey !== undefined) offers.push('push')
     // A session from a clerk's link cannot change the address of an account that has bid.

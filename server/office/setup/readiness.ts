@@ -17,6 +17,7 @@ import type { BackupContext } from '../../engine/deployment/backup-routes.ts'
 import { jsonAnswer } from '../../engine/http/answers.ts'
 import type { Handlers } from '../../engine/http/route.ts'
 import type { Notifications } from '../../engine/jobs/notification-routes.ts'
+import type { UpgradeWait } from '../../engine/server-options.ts'
 import type { OrderHealthSource } from '../after-sale/health.ts'
 import { readMailProgress } from '../mail/progress.ts'
 import type { EmailSignIn } from '../people/sign-in/email-sign-in.ts'
@@ -26,6 +27,7 @@ import type { Texts } from '../texts/texts.ts'
 import { checkOutsideService } from './outside-checks.ts'
 import { createSameDiskCheck } from './same-disk.ts'
 import type { OfficeSetup } from './setup-routes.ts'
+import { checkUpgrade } from './upgrade-check.ts'
 
 export interface ReadinessContext extends Pick<BackupContext, 'clock' | 'drill' | 'readBackupHealth'> {
   readonly config: ServerConfig
@@ -47,6 +49,7 @@ export interface ReadinessContext extends Pick<BackupContext, 'clock' | 'drill' 
   readonly readFreeBytes?: ReadFreeBytes | undefined
   /** Says why the last attempt to renew the certificate failed, if it did. */
   readonly readRenewalProblem?: (() => string | undefined) | undefined
+  readonly readUpgradeWait?: (() => UpgradeWait | undefined) | undefined
   readonly outside?: OutsideCalls | undefined
 }
 
@@ -171,6 +174,7 @@ export function createReadinessCheck(context: ReadinessContext): () => Promise<R
       backup,
       checkClock(auctionTime - context.clock.nowMs()),
       checkDiskSpace(context.config.dataDir, context.readFreeBytes),
+      ...checkUpgrade(context.readUpgradeWait?.()),
       ...orders,
       ...(context.outside?.list() ?? []).map(checkOutsideService),
     ]

@@ -1,7 +1,6 @@
 /** Registers buyers, and changes the deployment's settings and features. */
 
 import type { SubjectId } from '../../../protocol/ids.ts'
-import { featureNumbers } from '../../../state-cluster/machine/core/feature-numbers.ts'
 import { knownFeatures } from '../../../state-cluster/machine/index.ts'
 import { bidderId, type SimClients, tagLists } from './clients.ts'
 
@@ -56,29 +55,10 @@ export function configure(clients: SimClients): void {
           { outageThresholdMs: 4_000, increments: { EUR: [{ from: 0, step: 130 }] } },
         ]),
       },
-      features: pickFeatures(clients),
+      features: random.chance(0.5) ? knownFeatures : [],
       ...(random.chance(0.2) ? { expected: 'none' } : {}),
       ...(groupId === 0 && { by: { subject: 'operator' as SubjectId } }),
     },
     () => clients.context.counts.add('configures'),
-  )
-}
-
-/**
- * Picks features to enable. A feature that fixes another is enabled with it, because the checks assume the
- * fix.
- */
-function pickFeatures(clients: SimClients): readonly number[] {
-  const mended = new Map<number, number>([
-    [featureNumbers.dutch_floor, featureNumbers.auction_formats],
-    [featureNumbers.lasting_refusals, featureNumbers.sales],
-    [featureNumbers.bounded_entries, featureNumbers.exchange],
-    [featureNumbers.paced_archive, featureNumbers.sales],
-    [featureNumbers.first_run_fixes, featureNumbers.sales],
-  ])
-  const drawn = knownFeatures.filter((feature) => !mended.has(feature) && clients.random.chance(0.5))
-  const unknown = clients.context.options.hasOldNode ? featureNumbers.agreed_incidents : undefined
-  return knownFeatures.filter(
-    (feature) => feature !== unknown && drawn.includes(mended.get(feature) ?? feature),
   )
 }

@@ -5775,7 +5775,7 @@ InviteMemberResponse = TypedDict("InviteMemberResponse", {
 })
 
 _ShowReadinessResponse_checks = TypedDict("_ShowReadinessResponse_checks", {
-    "name": "Literal['address', 'certificate', 'mail', 'Stripe', 'backup', 'clock', 'disk space', 'texts', 'after-sale', 'parked', 'queue', 'pictures', 'identity provider', 'webhooks', 'log collector', 'trace collector', 'log peers', 'backup download', 'reports']",
+    "name": "Literal['address', 'certificate', 'mail', 'Stripe', 'backup', 'clock', 'disk space', 'texts', 'after-sale', 'parked', 'upgrade', 'queue', 'pictures', 'identity provider', 'webhooks', 'log collector', 'trace collector', 'log peers', 'backup download', 'reports']",
     "state": "Literal['well', 'warning', 'fault']",
     "code": "str",
     "text": "str",

@@ -26,6 +26,7 @@ const names: Readonly<Record<ReadinessCheck['name'], string>> = {
   'disk space': t`Disk space`,
   'after-sale': t`After-sale services`,
   parked: t`Parked orders`,
+  upgrade: t`Upgrade`,
   queue: t`Notification queue`,
   pictures: t`Picture bucket`,
   'identity provider': t`Identity provider`,
@@ -107,9 +108,17 @@ const sentences: Readonly<Record<string, (detail: string) => string>> = {
   parked_none: () => t`No order is parked.`,
   parked_unknown: () => t`Parked orders cannot be counted while a service is down.`,
   parked_orders: (count) => t`Parked orders, which wait for a person: ${count}.`,
+  upgrade_held: (release) =>
+    t`The new features and fixes are off, because HOLD_MARTILLO_UPGRADE keeps the way back to ${release}.`,
+  upgrade_outdated: (names) =>
+    t`The new features and fixes are off until these processes run the new version: ${names}.`,
+  upgrade_settling: (at) =>
+    t`The new features and fixes switch on by themselves: ${momentInWords(Date.parse(at))}.`,
+  upgrade_backup_failing: (why) => t`The upgrade needs a backup: ${why}`,
 }
 
-const describe = ({ code, detail, text }: ReadinessCheck): string => sentences[code]?.(detail) ?? text
+export const describeCheck = ({ code, detail, text }: ReadinessCheck): string =>
+  sentences[code]?.(detail) ?? text
 
 /** A server cannot tell that its own clock is wrong, so this device's clock is a second opinion. */
 function compareWithDevice({ auctionTime, checks }: Readiness): readonly ReadinessCheck[] {
@@ -139,7 +148,7 @@ export function ReadyPage(): JSX.Element {
               <span class="setup-state" data-state={check.state}>
                 {states[check.state]}
               </span>
-              <span class="setup-text">{describe(check)}</span>
+              <span class="setup-text">{describeCheck(check)}</span>
             </li>
           ))}
         </ul>
@@ -151,21 +160,24 @@ export function ReadyPage(): JSX.Element {
 /** Describes the services that are not set up. Only an operator may ask. */
 export async function listMissingServices(http: HouseHttp): Promise<readonly string[]> {
   const { checks } = await apiOf(http).showReadiness()
-  return checks.filter(({ code }) => ['mail_off', 'cards_off', 'backup_off'].includes(code)).map(describe)
+  return checks
+    .filter(({ code }) => ['mail_off', 'cards_off', 'backup_off'].includes(code))
+    .map(describeCheck)
 }
 
-/** A service that was left out on purpose gets no banner. */
+/** A service that was left out on purpose gets no banner, and an upgrade has its own. */
 export function ReadinessNotice(): JSX.Element | false {
   const checks = useLive((http) => apiOf(http).showReadiness()).data?.checks ?? []
   const failing = checks.filter(
-    ({ code, state }) => state === 'fault' || ['disk_low', 'clock_off'].includes(code),
+    ({ code, name, state }) =>
+      (state === 'fault' && name !== 'upgrade') || ['disk_low', 'clock_off'].includes(code),
   )
   return (
     failing.length > 0 && (
       <section class="office-warning" aria-label={t`Failing checks`}>
         {failing.map((check) => (
           <p class="setup-text" key={check.name}>
-            {describe(check)}
+            {describeCheck(check)}
           </p>
         ))}
         <div class="actions">
