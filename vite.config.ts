@@ -39,6 +39,7 @@ const retryImports: Plugin = {
 const standIns = [
   ['http-requester.ts', './upload.ts', 'lazy-upload.ts'],
   ['session.ts', './exchange/book-watches.ts', 'lazy-book-watches.ts'],
+  ['http.ts', '../exchange/post-queues.ts', 'lazy-post-queues.ts'],
   ['pending-requests.ts', './order-queues.ts', 'no-order-queues.ts'],
 ] as const
 

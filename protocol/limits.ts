@@ -144,8 +144,8 @@ export const liveReadsPerSocketMax = 512
 /** Streams that one socket follows (`limit_exceeded`). */
 export const streamsPerSocketMax = 32
 
-/** Sessions per trading account, numbered from 0. */
-export const sessionsPerAccountMax = 16
+/** Sessions per trading account, numbered from 0. Programs have 0 to 15, and FIX, the page and the command line one each. */
+export const sessionsPerAccountMax = 19
 /** Orders, replacements and cancellations in one frame or request. */
 export const ordersPerBatchMax = 100
 /** Planned phases per book. */

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import { openMarket } from '../../server/testing/market.ts'
 import { TestHouse } from '../../server/testing/test-server.ts'
 import { until } from '../../tests/support/until.ts'
 import { type Ran, startVerb } from './testing/harness.ts'
@@ -65,7 +66,7 @@ it('a market is opened, traded in and shown, in units of its currency', async ()
   const list = await done('order', 'list', 'nyx', '--token', ana)
   expect(list).toMatch(/GOLD +40 +6\n/)
   expect(list).toMatch(/USD +1050.00 +0.00\n/)
-  expect(list).toMatch(/1 +nyx:gold +sell +6 +12.50\n/)
+  expect(list).toMatch(/1 +18 \(command line\) +nyx:gold +sell +6 +12.50\n/)
   expect(await done('stream', 'account', '--token', bo)).toContain('order 1: 4 at 12.50, fee 0.05, 0 left')
   expect(await done('stream', 'book/nyx:gold')).toContain('traded 4 at 12.50')
   expect(await done('market', 'list')).toMatch(/nyx:gold +12.50 +USD +continuous\n/)
@@ -181,4 +182,25 @@ it('recorded flow gives the report that is known, and says where it does not', a
   expect(wrong).toMatchObject({ name: 'wrong', expected: sha256, isRight: false })
   writeFileSync(file, 'no flow')
   expect((await martillo('exchange', 'replay', file)).code).toBe(2)
+})
+
+it('ORDER9 `order cancel` finds an order in any session, and asks if several have its number', async () => {
+  const bookId = await openMarket(house)
+  const token = await house.tokenFor('ann', 'bidder')
+  const target = ['--url', house.server.url, '--data', house.dataDir, '--token', token]
+  const cancel = (prompt?: () => Promise<string>) =>
+    startVerb(['order', 'cancel', bookId, '1', ...target], {}, prompt).ended
+  const listSessions = async () =>
+    (await house.call(token, 'showOwnAccount', { market: bookId.replace(':gold', '') })).orders.map(
+      ({ session }) => session,
+    )
+  for (const session of [['--session', '0'], ['--session', '17'], []])
+    await done('order', 'sell', bookId, '1', '--price', '10', '--token', token, ...session)
+
+  expect(await cancel()).toMatchObject({ code: 2, stderr: expect.stringContaining('17 (page)') })
+  expect(await listSessions()).toEqual([0, 17, 18])
+  expect(await cancel(async () => '18')).toMatchObject({ code: 0 })
+  await done('order', 'cancel', bookId, '1', '--session', '0', '--token', token)
+  expect(await listSessions()).toEqual([17])
+  expect([(await cancel()).code, (await cancel()).code]).toEqual([0, 1])
 })

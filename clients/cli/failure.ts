@@ -81,9 +81,11 @@ function ofClientError(error: ClientError): CliFailure {
         { code: 'unreachable' },
       )
     case 'outcome_unknown':
+    case 'not_placed':
     case 'unexpected_answer':
       return new CliFailure(exitCodes.unreachable, error.message, { code: error.code })
     case 'closed':
+    case 'session_ended':
     case 'too_many_pending':
     case 'frame_refused':
       return new CliFailure(exitCodes.refused, `refused: ${error.message}`, {

@@ -8,7 +8,7 @@
  * sent. Repeating the command with the same `--number` is safe. Source: docs/guides/exchange.md; spec ORDER7.
  */
 
-import type { BatchedRequest } from '../../protocol/exchange/exchange.ts'
+import type { SingleRequest } from '../../protocol/exchange/exchange.ts'
 import type { BatchAnswers } from '../../protocol/exchange/exchange-answers.ts'
 import { ordersPerBatchMax } from '../../protocol/limits.ts'
 import { rejections } from '../../protocol/rejection-codes.ts'
@@ -18,10 +18,11 @@ import type { HouseHttp } from '../core/index.ts'
 import { describePlaced, isUnconfirmed, readQuantityOf } from './exchange-text.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
+import { chooseSession, type SessionOption } from './order-sessions.ts'
 import { readSmallTextFile } from './text-file.ts'
 import { readInteger } from './values.ts'
 
-export interface BatchOptions {
+export interface BatchOptions extends SessionOption {
   readonly number?: string
   readonly isJson: boolean
 }
@@ -32,23 +33,24 @@ export async function sendBatch(
   http: HouseHttp,
   bookId: string,
   file: string,
-  { isJson, number }: BatchOptions,
+  { isJson, number, ...options }: BatchOptions,
   io: Io,
 ): Promise<void> {
   const { quote } = await http.book(bookId, 0)
   const text = readSmallTextFile(file)
-  const firstNumber = number === undefined ? await nextNumber(http, bookId) : positive('--number', number)
+  const { nextNumber, session } = await chooseSession(http, bookId, options)
+  const firstNumber = number === undefined ? nextNumber : positive('--number', number)
   const requests = readBatch(text, file, quote, firstNumber)
   let mayBeRetry = number !== undefined
   const onDoubt = (): void => {
     mayBeRetry = true
   }
-  const { answers } = await apiOf(http).batchOrders({ body: { bookId, requests }, onDoubt })
+  const { answers } = await apiOf(http).batchOrders({ body: { bookId, session, requests }, onDoubt })
   const placed = requests.filter((_, at) => 'left' in (answers[at] ?? {})).map((request) => request.number)
-  const executions = await readExecutions(http, bookId, placed)
+  const executions = await readExecutions(http, { bookId, session }, placed)
 
   for (const [at, answer] of answers.entries()) {
-    const request = requests[at] as BatchedRequest
+    const request = requests[at] as SingleRequest
     const execution = 'left' in answer ? executions.get(request.number) : undefined
     if (isJson) printJson(io, { number: request.number, ...answer, execution })
     else printLine(io, answerText(request, answer, execution, quote))
@@ -72,14 +74,9 @@ function isRefused(answer: BatchAnswers[number]): boolean {
   return 'code' in answer || ('outcome' in answer && answer.outcome?.status === 'refused')
 }
 
-async function nextNumber(http: HouseHttp, bookId: string): Promise<number> {
-  const [marketId = ''] = bookId.split(':')
-  return ((await http.account(marketId, { limit: 1 })).numbers[0] ?? 0) + 1
-}
-
 /** Parses a file into requests. New order numbers start at `firstNumber`. */
-function readBatch(text: string, file: string, quote: string, firstNumber: number): BatchedRequest[] {
-  const requests: BatchedRequest[] = []
+function readBatch(text: string, file: string, quote: string, firstNumber: number): SingleRequest[] {
+  const requests: SingleRequest[] = []
   let number = firstNumber
   for (const [at, line] of text.split(/\r?\n/).entries()) {
     const words = line.replace(/#.*/, '').trim().split(/\s+/)
@@ -98,7 +95,7 @@ function readBatch(text: string, file: string, quote: string, firstNumber: numbe
   return requests
 }
 
-function readLine([verb = '', ...words]: readonly string[], quote: string, number: number): BatchedRequest {
+function readLine([verb = '', ...words]: readonly string[], quote: string, number: number): SingleRequest {
   const [first, second, third] = words
   if (verb === 'cancel' && words.length === 1)
     return { type: 'cancel_order', number: positive('the order', first) }
@@ -131,7 +128,7 @@ function readLine([verb = '', ...words]: readonly string[], quote: string, numbe
 }
 
 function answerText(
-  { number, type }: BatchedRequest,
+  { number, type }: SingleRequest,
   answer: BatchAnswers[number],
   execution: Execution | undefined,
   quote: string,

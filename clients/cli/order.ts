@@ -5,6 +5,7 @@
  * number, so an order cannot be placed twice. Source: docs/guides/exchange.md.
  */
 import type { Command } from 'commander'
+import { clientSessions } from '../../protocol/exchange/client-sessions.ts'
 import { type bookDepths, type Side, sides } from '../../protocol/exchange/exchange.ts'
 import { apiOf } from '../core/api/index.ts'
 import { readExecutions } from '../core/exchange/executions.ts'
@@ -13,12 +14,19 @@ import { describePlaced, isUnconfirmed, quantityText, readQuantityOf } from './e
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { sendBatch } from './order-batch.ts'
+import {
+  chooseSession,
+  describeSession,
+  findSessionOfOrder,
+  readWholeAccount,
+  type SessionOption,
+} from './order-sessions.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { table } from './text.ts'
 import { readInteger } from './values.ts'
 import { noteStates } from './watch.ts'
 
-interface TraderOptions extends TargetOptions {
+interface TraderOptions extends TargetOptions, SessionOption {
   readonly as?: string
 }
 
@@ -29,6 +37,8 @@ interface PlaceOptions extends TraderOptions {
   readonly postOnly?: true
   readonly number?: string
 }
+
+const ownSessionHelp = `trading session; default: ${clientSessions.commandLine}, the command line's own`
 
 export function registerOrderVerbs(program: Command, io: Io): void {
   const order = program.command('order').description('buy and sell in a book')
@@ -45,19 +55,26 @@ export function registerOrderVerbs(program: Command, io: Io): void {
         .option('--stop <price>', 'stop price: wait until there is a trade at this price')
         .option('--force <time>', 'time in force: gtc, day, ioc or fok')
         .option('--post-only', 'reject the order if it would trade immediately')
-        .option('--number <number>', 'order number, higher than all previous ones; default: the next number'),
+        .option('--number <number>', 'order number, higher than all previous ones; default: the next number')
+        .option('--session <number>', ownSessionHelp),
     )
       .addHelpText('after', `\nExample:\n  $ martillo order ${side} nyx:gold 10 --price 12.50 --as ana`)
       .action((book: string, lots: string, options: PlaceOptions) => place(side, book, lots, options, io))
   withTrader(
-    order.command('cancel').description('cancel a resting order').argument('<book>').argument('<number>'),
+    order
+      .command('cancel')
+      .description('cancel a resting order')
+      .argument('<book>')
+      .argument('<number>')
+      .option('--session <number>', 'trading session; default: the one that has an order with this number'),
   )
     .addHelpText('after', '\nExample:\n  $ martillo order cancel nyx:gold 7')
     .action(async (bookId: string, number: string, options: TraderOptions) => {
       const target = new Target(options, io)
       const http = target.http(await tokenOf(target, options))
-      const body = { bookId, number: readInteger('number', number, 1, Number.MAX_SAFE_INTEGER) }
-      const answer = await apiOf(http).cancelOrder({ body })
+      const named = { bookId, number: readInteger('number', number, 1, Number.MAX_SAFE_INTEGER) }
+      const session = await findSessionOfOrder(http, named, options, io)
+      const answer = await apiOf(http).cancelOrder({ body: { ...named, session } })
       if (target.isJson) printJson(io, answer)
       else printLine(io, answer.count === 1 ? 'cancelled' : `cancelled ${answer.count}`)
     })
@@ -67,7 +84,8 @@ export function registerOrderVerbs(program: Command, io: Io): void {
       .description('send up to 100 orders from a file, all or none')
       .argument('<book>', 'book id, e.g. nyx:gold')
       .argument('<file>', 'one order per line: buy 10 12.50 · sell 5 · replace 7 5 12.45 · cancel 7')
-      .option('--number <number>', 'number of the first order; default: the next number'),
+      .option('--number <number>', 'number of the first order; default: the next number')
+      .option('--session <number>', ownSessionHelp),
   )
     .addHelpText(
       'after',
@@ -107,7 +125,7 @@ async function place(side: Side, bookId: string, lots: string, options: PlaceOpt
     throw usageFailure(`invalid time in force: ${force} (gtc, day, ioc or fok)`)
   const { quote } = await target.http(target.givenToken).book(bookId, 0)
   const http = target.http(await tokenOf(target, options))
-  const order = {
+  const terms = {
     bookId,
     side,
     quantity: readInteger('lots', lots, 1, Number.MAX_SAFE_INTEGER),
@@ -120,12 +138,13 @@ async function place(side: Side, bookId: string, lots: string, options: PlaceOpt
     options.number === undefined
       ? undefined
       : readInteger('--number', options.number, 1, Number.MAX_SAFE_INTEGER)
+  const order = { ...terms, session: (await chooseSession(http, bookId, options)).session }
   const { answer, number } =
     chosen === undefined
       ? await placeOrder(http, order)
       : { number: chosen, answer: await apiOf(http).placeOrder({ body: { ...order, number: chosen } }) }
 
-  const execution = (await readExecutions(http, bookId, [number])).get(number)
+  const execution = (await readExecutions(http, order, [number])).get(number)
   if (target.isJson) printJson(io, { number, ...answer, execution })
   else if ('left' in answer) printLine(io, `order ${number}: ${describePlaced(answer, execution, quote)}`)
 
@@ -144,7 +163,7 @@ async function place(side: Side, bookId: string, lots: string, options: PlaceOpt
 async function list(marketId: string, options: TraderOptions, io: Io): Promise<void> {
   const target = new Target(options, io)
   const http = target.http(await tokenOf(target, options))
-  const account = await http.account(marketId)
+  const account = await readWholeAccount(http, marketId)
   if (target.isJson) {
     printJson(io, account)
     return
@@ -162,9 +181,22 @@ async function list(marketId: string, options: TraderOptions, io: Io): Promise<v
   const quotes = new Map(
     (await http.markets()).markets.flatMap(({ books }) => books.map((one) => [one.id, one.quote])),
   )
-  const columns = [{ title: 'ORDER' }, { title: 'BOOK' }, { title: 'SIDE' }, { title: 'LEFT', isRight: true }]
-  const rows = account.orders.map(({ bookId, left, number, price, side }) => {
-    return [String(number), bookId, side, String(left), quantityText(price, quotes.get(bookId) ?? '')]
+  const columns = [
+    { title: 'ORDER' },
+    { title: 'SESSION' },
+    { title: 'BOOK' },
+    { title: 'SIDE' },
+    { title: 'LEFT', isRight: true },
+  ]
+  const rows = account.orders.map(({ bookId, left, number, price, session, side }) => {
+    return [
+      String(number),
+      describeSession(session),
+      bookId,
+      side,
+      String(left),
+      quantityText(price, quotes.get(bookId) ?? ''),
+    ]
   })
   printLine(io, `\n${table([...columns, { title: 'PRICE', isRight: true }], rows)}`)
 }

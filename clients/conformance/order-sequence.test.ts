@@ -1,30 +1,31 @@
 /**
- * Drives each of our clients through seeded refusals and lost connections, with many orders and cancellations in flight.
- * What each caller was told is then compared with the book. Every order has its own price, by which it is recognised.
+ * Drives each of our clients through seeded refusals, lost connections and outages on a slow line, with many orders and
+ * cancellations in flight. What each caller was told is then compared with the book. Every order has its own price, by
+ * which it is recognised.
  */
 import { execFile } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
-import { once } from 'node:events'
 import { mkdtemp, rm } from 'node:fs/promises'
-import { type AddressInfo, connect, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
-import { range } from 'es-toolkit'
+import { chunk, intersection, range } from 'es-toolkit'
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import { createLogger } from '../../lib/runtime/logger.ts'
 import { Random } from '../../lib/runtime/random.ts'
+import type { BatchBody } from '../../protocol/exchange/exchange-answers.ts'
 import { Backlog } from '../../server/engine/limits/backlog.ts'
 import { openMarket } from '../../server/testing/market.ts'
 import { TestHouse } from '../../server/testing/test-server.ts'
 import { hasTool } from '../../tests/support/processes.ts'
+import { openSlowLine } from '../../tests/support/slow-line.ts'
 import { nodeTransport } from '../cli/index.ts'
 import { startVerb } from '../cli/testing/harness.ts'
 import { HouseHttp, type OrderRequest, Session } from '../core/index.ts'
 import { Acceptor } from '../fix/acceptor.ts'
-import { tag, type } from '../fix/tags.ts'
+import { type } from '../fix/tags.ts'
 import { FixClient } from '../fix/testing/client.ts'
 
 const seed = Number(process.env['TEST_SEED'] ?? 1)
@@ -58,11 +59,15 @@ function planSteps(bookIds: readonly string[], count: number): readonly Step[] {
   return steps
 }
 
+/** The attempts that an HTTP client makes after its first. */
+const resendsMax = 3
+
 /**
- * Makes the server refuse a share of the requests, and opens a relay to it that cuts the connection at a share of the
- * responses. The first of each comes early, so that every seed meets both.
+ * Makes the server refuse a share of the requests, and opens a slow line to it that cuts the connection at a share of the
+ * responses. The first of each comes early, so that every seed meets both. With `hasOutage`, that first cut outlasts
+ * an HTTP request's retries.
  */
-async function impair(share: number) {
+async function impair(share: number, { hasOutage = false } = {}): Promise<string> {
   const random = new Random(seed)
   const counts = { refusals: 0, cuts: 0 }
   let responses = 0
@@ -73,29 +78,23 @@ async function impair(share: number) {
     return isRefused
   })
 
-  const relay = createServer({ noDelay: true }, (near) => {
-    const far = connect({ host: '127.0.0.1', port: Number(new URL(house.server.url).port), noDelay: true })
-    near.on('error', () => undefined).on('close', () => far.destroy())
-    far.on('error', () => undefined).on('close', () => near.end())
-    near.pipe(far)
-    far.on('data', (bytes) => {
-      const isOfOrder = /order_placed|orders_batched|\r\n\r\n\{"(orderId|count)"/.test(
-        bytes.toString('latin1'),
-      )
-      if (isOfOrder && (++responses === 2 || random.chance(share))) {
-        counts.cuts += 1
-        near.destroy()
-      } else near.write(bytes)
-    })
+  const line = await openSlowLine(house.server.url, 10 + random.below(50), (bytes) => {
+    const isOfOrder = /order_placed|orders_(batched|cancelled)|\r\n\r\n\{"(orderId|count|answers)"/.test(
+      bytes.toString('latin1'),
+    )
+    if (!isOfOrder || (++responses !== 2 && !random.chance(share))) return false
+
+    counts.cuts += 1
+    if (hasOutage && counts.cuts === 1) line.cut(resendsMax)
+    return true
   })
-  await once(relay.listen(0, '127.0.0.1'), 'listening')
 
   onTestFinished(() => {
     isFull.mockRestore()
-    relay.close()
+    line.close()
     expect(Math.min(counts.refusals, counts.cuts), 'the client has met both faults').toBeGreaterThan(0)
   })
-  return `http://127.0.0.1:${(relay.address() as AddressInfo).port}`
+  return line.url
 }
 
 const marketOf = (bookId: string): string => bookId.replace(/:.*/, '')
@@ -118,39 +117,115 @@ async function readBook(bookId: string): Promise<{ accepted: number[]; resting: 
   return { accepted, resting: orders.map(({ price }) => price).sort((x, y) => x - y) }
 }
 
-/** Every order was reported as placed, and was placed in the order of the calls. None rests after its cancellation. */
-async function expectNothingLost(steps: readonly Step[], reported: readonly number[]): Promise<void> {
-  const cancelled = new Set(steps.flatMap(({ number, type }) => (type === 'cancel_order' ? [number] : [])))
-  expect(reported).toEqual(listPrices(steps))
+/** What a caller was told: `done`, or the code of the refusal or the error. */
+type Told = string
+
+const listCancelled = (steps: readonly Step[]): Set<number> =>
+  new Set(steps.flatMap(({ number, type }) => (type === 'cancel_order' ? [number] : [])))
+
+/** Every request was reported as done, and every order was placed in the order of the calls. None rests after its cancellation. */
+async function expectNothingLost(steps: readonly Step[], told: readonly Told[]): Promise<void> {
+  const cancelled = listCancelled(steps)
+  expect(told).toEqual(steps.map(() => 'done'))
   expect(await readBook(steps[0]?.bookId as string)).toEqual({
-    accepted: reported,
+    accepted: listPrices(steps),
     resting: listPrices(steps.filter(({ number }) => !cancelled.has(number))),
   })
+}
+
+/** Some orders ended with the code `unsent`, and none of those exists. Each that was reported as done does. */
+async function expectTruth(steps: readonly Step[], told: readonly Told[], unsent: Told): Promise<void> {
+  const { accepted, resting } = await readBook(steps[0]?.bookId as string)
+  const listTold = (code: Told): number[] => listPrices(steps.filter((_, at) => told[at] === code))
+  const cancelled = listCancelled(steps)
+
+  expect(listTold(unsent).length).toBeGreaterThan(0)
+  expect(intersection(accepted, listTold(unsent))).toEqual([])
+  expect(intersection(accepted, listTold('done'))).toEqual(listTold('done'))
+  expect(intersection(resting, listPrices(steps.filter(({ number }) => cancelled.has(number))))).toEqual([])
+  expect(steps.filter(({ type }, at) => type === 'cancel_order' && told[at] === unsent)).toEqual([])
+}
+
+const tellAnswer = (answer: object): Told => ('code' in answer ? String(answer.code) : 'done')
+const tell = (call: Promise<object>): Promise<Told> => call.then(tellAnswer, tellAnswer)
+
+/** Sends a third of the steps in the callers' own batches, and the others singly. */
+async function sendMixed(
+  steps: readonly Step[],
+  sendOne: (step: Step) => Promise<object>,
+  sendBatch: (batch: { bookId: string; session: number; requests: Step[] }) => Promise<object>,
+): Promise<Told[]> {
+  const random = new Random(seed)
+  const told = chunk(steps, 4).map(async (requests) => {
+    if (!random.chance(1 / 3)) return await Promise.all(requests.map((step) => tell(sendOne(step))))
+
+    const response = await sendBatch({ bookId: requests[0]?.bookId as string, session: 0, requests })
+    return (response as BatchBody).answers.map(tellAnswer)
+  })
+  return (await Promise.all(told)).flat()
+}
+
+async function openTwoBooks(): Promise<string[]> {
+  const gold = await openMarket(house)
+  const silver = gold.replace('gold', 'silver')
+  await house.call(house.operatorToken, 'createBook', { body: { id: silver, base: 'GOLD', quote: 'USD' } })
+  await house.call(house.operatorToken, 'changePhase', { id: silver, body: { phase: 'continuous' } })
+  return [gold, silver]
 }
 
 const pathOf = ({ type }: Step) => (type === 'place_order' ? '/orders' : '/orders/cancel')
 
 test('CLIENT27 a JavaScript session, in two books', { timeout }, async () => {
-  const bookId = await openMarket(house)
-  const silver = bookId.replace('gold', 'silver')
-  await house.call(house.operatorToken, 'createBook', { body: { id: silver, base: 'GOLD', quote: 'USD' } })
-  await house.call(house.operatorToken, 'changePhase', { id: silver, body: { phase: 'continuous' } })
-  const steps = planSteps([bookId, silver], 900)
-
+  const steps = planSteps(await openTwoBooks(), 900)
   const url = await impair(0.2)
   const session = new Session({ url, token: () => token, ...platform, transport: nodeTransport })
   onTestFinished(() => session.close())
-  const told = await Promise.all(steps.map((step) => session.trade(step)))
 
-  await expectNothingLost(steps, listPrices(steps.filter((_, at) => told[at]?.type === 'order_placed')))
+  const told = await sendMixed(
+    steps,
+    (step) => session.trade(step),
+    (batch) => session.trade({ type: 'batch_orders', ...batch }),
+  )
+  await expectNothingLost(steps, told)
 })
 
-test('CLIENT27 JavaScript over HTTP', { timeout }, async () => {
-  const steps = planSteps([await openMarket(house)], 40)
-  const http = new HouseHttp({ url: await impair(0.04), token: () => token, ...platform, fetch })
-  const told = await Promise.allSettled(steps.map((step) => http.order(pathOf(step), step)))
+test('CLIENT81 a JavaScript session with cancel on disconnect', { timeout }, async () => {
+  const steps = planSteps(await openTwoBooks(), 600)
+  const bookId = steps[0]?.bookId as string
+  const url = await impair(0.1)
+  const session = new Session({ url, token: () => token, ...platform, transport: nodeTransport })
+  onTestFinished(() => session.close())
 
-  await expectNothingLost(steps, listPrices(steps.filter((_, at) => told[at]?.status === 'fulfilled')))
+  const told: Told[] = []
+  for (const wave of chunk(steps, 250)) {
+    void tell(session.trade({ type: 'open_session', marketId: marketOf(bookId), session: 0 }))
+    told.push(...(await Promise.all(wave.map((step) => tell(session.trade(step))))))
+  }
+  session.close()
+
+  await expect.poll(async () => (await readBook(bookId)).resting, { timeout: 10_000 }).toEqual([])
+  await expectTruth(steps, told, 'session_ended')
+})
+
+test('CLIENT27 JavaScript over HTTP, in two books', { timeout }, async () => {
+  const steps = planSteps(await openTwoBooks(), 400)
+  const http = new HouseHttp({ url: await impair(0.06), token: () => token, ...platform, fetch })
+
+  const told = await sendMixed(
+    steps,
+    (step) => http.order(pathOf(step), step),
+    (batch) => http.batch(batch),
+  )
+  await expectNothingLost(steps, told)
+})
+
+test('CLIENT80 JavaScript over HTTP, through an outage', { timeout }, async () => {
+  const steps = planSteps(await openTwoBooks(), 400)
+  const url = await impair(0, { hasOutage: true })
+  const http = new HouseHttp({ url, token: () => token, ...platform, fetch })
+
+  const told = await Promise.all(steps.map((step) => tell(http.order(pathOf(step), step))))
+  await expectTruth(steps, told, 'not_placed')
 })
 
 /** Opens a session that meets no faults. */
@@ -215,19 +290,64 @@ async def main():
     api = Api(sys.argv[1], sys.argv[2])
     calls = [getattr(api, step.pop("type"))(step) for step in json.loads(sys.argv[3])]
     results = await asyncio.gather(*calls, return_exceptions=True)
-    print(json.dumps([not isinstance(result, Exception) for result in results]))
+    print(json.dumps([result.code if isinstance(result, Exception) else "done" for result in results]))
 
 asyncio.run(main())
 `
 
-test.runIf(hasPython)('CLIENT27 Python', { timeout }, async () => {
-  const steps = planSteps([await openMarket(house)], 40)
-  const told: boolean[] = JSON.parse(
-    await runPython(pythonTrader, await impair(0.04), token, JSON.stringify(steps)),
-  )
-
-  await expectNothingLost(steps, listPrices(steps.filter((_, at) => told[at])))
+test.runIf(hasPython)('CLIENT27 Python, in two books', { timeout }, async () => {
+  const steps = planSteps(await openTwoBooks(), 400)
+  const told = await runPython(pythonTrader, await impair(0.06), token, JSON.stringify(steps))
+  await expectNothingLost(steps, JSON.parse(told))
 })
+
+test.runIf(hasPython)('CLIENT80 Python, through an outage', { timeout }, async () => {
+  const steps = planSteps(await openTwoBooks(), 400)
+  const url = await impair(0, { hasOutage: true })
+  const told = await runPython(pythonTrader, url, token, JSON.stringify(steps))
+  await expectTruth(steps, JSON.parse(told), 'not_placed')
+})
+
+/** The first request is held until the order behind it has ended. */
+const heldTrader = `
+import asyncio, json, sys, threading
+from martillo import http
+from martillo.api import Api
+
+async def main():
+    api = Api(sys.argv[1], sys.argv[2], timeout_s=0.1)
+    sell = {"bookId": sys.argv[3], "side": "sell", "quantity": 1}
+    is_sending, may_go, ask = threading.Event(), threading.Event(), http._ask
+
+    def ask_late(request, timeout_s):
+        is_sending.set()
+        may_go.wait()
+        return ask(request, 30)
+
+    http._ask = ask_late
+    first = asyncio.create_task(api.place_order({**sell, "number": 1, "price": 1001}))
+    await asyncio.to_thread(is_sending.wait)
+    cancellation = asyncio.create_task(api.cancel_order({"bookId": sys.argv[3], "number": 1}))
+    [late] = await asyncio.gather(api.place_order({**sell, "number": 2, "price": 1002}), return_exceptions=True)
+    may_go.set()
+    await first
+    print(json.dumps([late.code, await cancellation]))
+
+asyncio.run(main())
+`
+
+test.runIf(hasPython)(
+  'CLIENT80 a Python order waits only `timeout_s` for its turn',
+  { timeout },
+  async () => {
+    const bookId = await openMarket(house)
+    expect(JSON.parse(await runPython(heldTrader, house.server.url, token, bookId))).toEqual([
+      'not_placed',
+      { count: 1 },
+    ])
+    expect(await readBook(bookId)).toEqual({ accepted: [1_001], resting: [] })
+  },
+)
 
 /** The first attempt is held back until its caller has given up, and the cancellation has had time to overtake it. */
 const impatientTrader = `
@@ -318,9 +438,12 @@ test('FIX2 the FIX gateway', { timeout }, async () => {
   }
   await trader.until(() => trader.reports().length === steps.length, 'a report for each request')
 
-  const news = trader.all(type.executionReport).filter((report) => report.get(tag.execType) === '0')
+  const reported = new Set(trader.reports().map((report) => report.split(' ', 2).join(' ')))
+  const isReported = ({ number, type }: Step): boolean =>
+    reported.has(type === 'place_order' ? `${number} 0` : `cancel-${number} 4`)
   await expectNothingLost(
     steps,
-    news.map((report) => 1_000 + Number(report.get(tag.clOrdId))),
+    steps.map((step) => (isReported(step) ? 'done' : 'unreported')),
   )
+  expect(trader.all(type.orderCancelReject)).toEqual([])
 })

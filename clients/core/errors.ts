@@ -15,6 +15,10 @@ export type ClientErrorCode =
   | 'closed'
   /** The request may or may not have taken effect. Retry with the same request id. */
   | 'outcome_unknown'
+  /** An order over HTTP did not get its turn in time, and was never sent. */
+  | 'not_placed'
+  /** An order was not sent, because its trading session has lost cancel on disconnect. Send `open_session` again. */
+  | 'session_ended'
   /** Too many requests are waiting for a response. */
   | 'too_many_pending'
   /** The response does not follow the protocol. The server is not Martillo, or is a newer version. */

@@ -70,14 +70,19 @@ export class Account {
   reports: Reports
   #cursor: string
   #seq: number
+  /** The `seq` of the latest event in the market, whatever its session. */
+  #marketSeq: number
+  /** Those who wait for the stream, with the `seq` that each needs. */
+  readonly #waiting = new Map<() => void, number>()
   #sinceCheckpoint = 0
 
   private constructor(options: AccountOptions, from: Checkpoint) {
     this.#options = options
     this.numbers = new Numbers(from.number, options.store.own)
-    this.reports = new Reports(options.reports, from.orders)
+    this.reports = new Reports(options.reports, from.orders, (order) => options.store.noteEnded(order))
     this.#cursor = from.cursor
     this.#seq = from.seq
+    this.#marketSeq = from.seq
   }
 
   /**
@@ -114,6 +119,13 @@ export class Account {
   /** Reports every event from now on. */
   follow(): void {
     this.#options.house.session.follow('account', (event) => this.#onFollow(event), this.#cursor)
+  }
+
+  /** Resolves once everything that has happened so far is reported. Rejects with `ClientError` or `ProblemError`. */
+  async catchUp(): Promise<void> {
+    const { house, reports } = this.#options
+    const { seq } = await house.http.account(reports.marketId, { limit: 1 })
+    if (seq > this.#marketSeq) await new Promise<void>((resolve) => this.#waiting.set(resolve, seq))
   }
 
   /** Resends the messages numbered `from` to `to`. Stops early when `isWanted` turns false. */
@@ -173,6 +185,7 @@ export class Account {
 
   #see(event: StreamEventBody, cursor: string): NumberedReport | undefined {
     this.#cursor = cursor
+    this.#notePosition(event)
     if (!this.reports.isOwn(event) || event.seq <= this.#seq) return undefined
     const fields = this.reports.take(event)
     this.#seq = event.seq
@@ -180,6 +193,15 @@ export class Account {
     this.#sinceCheckpoint += 1
     if (this.#sinceCheckpoint >= checkpointEvery && !this.numbers.isBehind) this.#noteCheckpoint()
     return { number, fields }
+  }
+
+  #notePosition(event: StreamEventBody): void {
+    const marketId = 'marketId' in event ? event.marketId : 'bookId' in event && event.bookId.split(':')[0]
+    if (marketId !== this.#options.reports.marketId || !('seq' in event)) return
+
+    this.#marketSeq = Math.max(this.#marketSeq, event.seq)
+    for (const [resolve, seq] of this.#waiting)
+      if (seq <= this.#marketSeq && this.#waiting.delete(resolve)) resolve()
   }
 
   #noteCheckpoint(): void {

@@ -100,7 +100,60 @@ describe('orders', () => {
     expect(over?.get(tag.origClOrdId)).toBe('2')
     ann.send(type.cancelRequest, [tag.clOrdId, 4], [tag.origClOrdId, 2], ...about)
     const refused = await ann.until(() => ann.all(type.orderCancelReject)[0], 'the refusal')
-    expect([refused.get(tag.clOrdId), refused.get(tag.cxlRejReason)]).toEqual(['4', '1'])
+    expect([refused.get(tag.clOrdId), refused.get(tag.ordStatus), refused.get(tag.cxlRejReason)]).toEqual([
+      '4',
+      '4',
+      '0',
+    ])
+  })
+
+  test('FIX10 a request that comes too late shows how its order ended, also after a restart', async () => {
+    const bob = await trader('bob')
+    bob.order(1, 'buy', 5, '10.00')
+    await bob.until(() => bob.reports().length === 1, 'the bid')
+    const describeReject = (message: FixMessage): string =>
+      [tag.clOrdId, tag.ordStatus, tag.cxlRejReason, tag.text].map((name) => message.get(name)).join(' ')
+
+    const ann = await trader()
+    ann.order('filled', 'sell', 5, '10.00')
+    ann.sendText('35=F|11=crossed|41=filled|55=gold|54=2')
+    const crossed = await ann.until(() => ann.all(type.orderCancelReject)[0], 'the reject')
+    expect([describeReject(crossed), crossed.get(tag.orderId)]).toEqual([
+      'crossed 2 0 Too late to cancel',
+      ann.all(type.executionReport)[0]?.get(tag.orderId),
+    ])
+    expect(ann.got.at(-1)).toBe(crossed)
+
+    ann.close()
+    await acceptor.close()
+    acceptor = await listen()
+    const again = connect()
+    await again.logOn([tag.resetSeqNumFlag, 'Y'])
+    expect(describeReject(await again.ask('35=G|11=late|41=filled|55=gold|54=2|38=9|40=2|44=11'))).toBe(
+      'late 2 0 Too late to replace',
+    )
+    await again.ask('35=H|11=filled|55=gold|54=2')
+    expect(again.reports()).toEqual(['filled I 2 0 5'])
+  })
+
+  test("ORDER9 a program's requests leave a FIX trader's orders alone, unless its file is for session 0", async () => {
+    const listSessions = async () =>
+      (await house.call(tokens.ann, 'showOwnAccount', { market })).orders.map(({ session }) => session)
+    const ann = await trader()
+    ann.order(1, 'sell', 1, '10.00')
+    await ann.until(() => ann.reports().length === 1, 'the report')
+    await house.call(tokens.ann, 'cancelOrders', { body: { marketId: market, upTo: 1_000 } })
+    expect(await listSessions()).toEqual([16])
+
+    const names = { port: acceptor.port, market, token: tokens.ann, client: 'OLD' }
+    const earlier = new FixClient(names)
+    await earlier.logOn([tag.senderSubId, 0])
+    const later = new FixClient(names, earlier.next)
+    clients.push(earlier, later)
+    await later.logOn()
+    later.order(1, 'sell', 1, '10.00')
+    await later.until(() => later.reports().length === 1, 'the report')
+    expect(await listSessions()).toEqual([16, 0])
   })
 
   test('FIX2 faults of an order are said, and the session goes on', async () => {
@@ -530,7 +583,7 @@ describe('connections', () => {
     const bookId = `${marketId}:silver`
     await act('/books', { id: bookId, base: 'SILVER', quote: 'USD' })
     await act(`/books/${bookId}/phase`, { phase: 'continuous' })
-    const order = { bookId, number: 1, side: 'buy', quantity: 1, price: 500 }
+    const order = { bookId, session: 16, number: 1, side: 'buy', quantity: 1, price: 500 }
     expect((await house.ask('/orders', { token, body: order })).status).toBe(200)
     const [over] = await cem.until(() => cem.all(type.logout).length === 1 && cem.all(type.logout), 'the end')
     expect(textOf(over)).toBe('The market has a new book. Log on again')

@@ -5,12 +5,13 @@
  * another trader's session. Source: docs/guides/fix.md, "Log on"; spec FIX1.
  */
 import { createHash } from 'node:crypto'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { InvariantError } from '../../lib/runtime/assert.ts'
 import type { Clock } from '../../lib/runtime/clock.ts'
+import { findClientSession, lastProgramSession } from '../../protocol/exchange/client-sessions.ts'
 import type { AccountBody } from '../../protocol/exchange/exchange-answers.ts'
 import { isId } from '../../protocol/ids.ts'
-import { sessionsPerAccountMax } from '../../protocol/limits.ts'
 import { ClientError, ProblemError, type Transport } from '../core/index.ts'
 import { Account, NumbersLost, resetAdvice } from './account.ts'
 import { MarketBookCache, openHouse } from './house.ts'
@@ -73,7 +74,6 @@ function readLogon(logon: FixMessage, nowMs: number) {
   const client = logon.get(tag.senderCompId) ?? ''
   const marketId = logon.get(tag.targetCompId) ?? ''
   const sub = logon.get(tag.senderSubId)
-  const session = sub === undefined ? 0 : /^\d{1,2}$/.test(sub) ? Number(sub) : sessionsPerAccountMax
   const seconds = logon.number(tag.heartBtInt) ?? -1
   const token = logon.get(tag.password) ?? ''
   const violation = validate(logon)
@@ -86,12 +86,12 @@ function readLogon(logon: FixMessage, nowMs: number) {
   if (logon.number(tag.msgSeqNum) === 0) refuse('MsgSeqNum must be 1 or more')
   if (client === '' || client.length > 128) refuse('SenderCompID must have 1 to 128 characters')
   if (!isId(marketId)) refuse('TargetCompID must be the id of a market')
-  if (session >= sessionsPerAccountMax)
-    refuse(`SenderSubID must be 0 to ${sessionsPerAccountMax - 1}, or absent`)
+  if (sub !== undefined && !(/^\d{1,2}$/.test(sub) && Number(sub) <= lastProgramSession))
+    refuse(`SenderSubID must be 0 to ${lastProgramSession}, or absent`)
   if (seconds < 0 || seconds > heartbeatSecondsMax) refuse(`HeartBtInt must be 0 to ${heartbeatSecondsMax}`)
   if ((logon.get(tag.encryptMethod) ?? '0') !== '0') refuse('EncryptMethod must be 0')
   if (token === '') refuse('Password (554) must be a Martillo token')
-  return { client, marketId, session, sub, seconds, token, isReset: logon.isSet(tag.resetSeqNumFlag) }
+  return { client, marketId, sub, seconds, token, isReset: logon.isSet(tag.resetSeqNumFlag) }
 }
 
 function buildAddresses(marketId: string, client: string, sub: string | undefined): Addresses {
@@ -102,6 +102,30 @@ function buildAddresses(marketId: string, client: string, sub: string | undefine
   ]
 }
 
+interface SessionPlace {
+  readonly number: number
+  readonly name: string
+  /** The session's file. */
+  readonly path: string
+}
+
+/** A client that names no session gets that of FIX, unless its orders and sequence numbers are already in session 0. */
+function locateSession(
+  folder: string,
+  owner: AccountBody,
+  client: string,
+  sub: string | undefined,
+): SessionPlace {
+  function locate(number: number): SessionPlace {
+    const name = [owner.marketId, owner.subject, number, client].join('\n')
+    return { number, name, path: join(folder, `${createHash('sha256').update(name).digest('hex')}.log`) }
+  }
+  if (sub !== undefined) return locate(Number(sub))
+
+  const own = locate(findClientSession('fix', owner))
+  return [own, locate(0)].find(({ path }) => existsSync(path)) ?? own
+}
+
 /** Rejects with LogonRefused. `onEnd` is called when the session ends. */
 export async function openSession(
   logon: FixMessage,
@@ -110,18 +134,20 @@ export async function openSession(
   onEnd: (reason: string) => void,
 ): Promise<OpenSession> {
   const { claim, clock, fault, folder, transport, urls } = context
-  const { client, isReset, marketId, seconds, session: number, sub, token } = readLogon(logon, clock.nowMs())
+  const { client, isReset, marketId, seconds, sub, token } = readLogon(logon, clock.nowMs())
   const house = openHouse(urls, token, clock, transport)
   let store: SessionStore | undefined
   try {
     const owner = await house.http.account(marketId, { limit: 1 })
     const books = new MarketBookCache(house.http, clock, marketId)
     await books.load()
-    const name = [marketId, owner.subject, number, client].join('\n')
+    const { name, number, path } = locateSession(folder, owner, client, sub)
     claim(name)
-    const file = new SessionStore(join(folder, `${createHash('sha256').update(name).digest('hex')}.log`))
+    const file = new SessionStore(path)
     store = file
-    const tooLow = checkNumber(logon, file, usedTo(owner, number) > 0)
+    // A client that names no session may have traded in session 0, and lost that file.
+    const hasTraded = usedTo(owner, number) > 0 || (sub === undefined && usedTo(owner, 0) > 0)
+    const tooLow = checkNumber(logon, file, hasTraded)
     const addresses = buildAddresses(marketId, client, sub)
     const sender = new Sender(socket, file, addresses, clock, fault)
     const quoteOf = (bookId: string): string => {

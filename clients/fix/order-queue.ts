@@ -1,22 +1,23 @@
 /**
  * Sends a session's orders to the exchange, in order.
  *
- *   waiting ──up to 100 consecutive requests for one book──► the client's session ──outcomes──► the next requests
+ *   arrived ──at once──► the client's session ──outcome──► finished
  *
- * The client's session keeps them in order through refusals and reconnections.
+ * No message waits here for an earlier one's outcome. The client's session merges them into batches, and keeps them in order
+ * through refusals and reconnections.
  * Reports come from the account stream; this file answers only requests that leave no event there. A ClOrdID is written to the
  * session file before its order is sent. Source: docs/guides/fix.md, "Orders"; spec ORDER1, CLIENT27, FIX2, FIX5.
  */
 
-import type { BatchedRequest } from '../../protocol/exchange/exchange.ts'
+import type { SingleRequest } from '../../protocol/exchange/exchange.ts'
 import type { BookBody } from '../../protocol/exchange/exchange-answers.ts'
-import { ordersPerBatchMax } from '../../protocol/limits.ts'
-import { ClientError } from '../core/index.ts'
+import { ClientError, type OrderOutcome } from '../core/index.ts'
 import type { Account } from './account.ts'
 import type { House, MarketBookCache } from './house.ts'
+import { cancelAll } from './mass-cancel.ts'
 import { type Field, type FixMessage, readWholeNumber } from './message.ts'
 import { cancelReject, orderReject, titleOf } from './reports.ts'
-import { type Rejection, readOrder, readReplacement, readSide } from './requests.ts'
+import { type Rejection, readOrder, readReplacement } from './requests.ts'
 import type { SessionStore } from './store.ts'
 import { ordRejReason, tag, type } from './tags.ts'
 
@@ -45,9 +46,16 @@ interface Waiting {
 
 interface Prepared {
   readonly message: FixMessage
-  readonly request: BatchedRequest
+  readonly request: SingleRequest
   /** A cancel request whose ClOrdID was not recorded for its order before. */
   readonly isNewCancel?: boolean
+}
+
+interface Step {
+  /** Whether the session's file must reach the disk first. */
+  readonly needsSync: boolean
+  /** Resolves when the message has its outcome. Rejects if the server does not respond. */
+  readonly send: () => Promise<void>
 }
 
 /** Length of a ClOrdID. A request with a longer one is rejected. */
@@ -75,7 +83,10 @@ const rejectReasons: Readonly<Record<string, number>> = {
 
 export class OrderQueue {
   readonly #parts: OrderQueueParts
-  readonly #waiting: Waiting[] = []
+  /** The messages that have no outcome yet, oldest first. */
+  readonly #unfinished = new Set<Waiting>()
+  /** Those of them that the client's session has not been given yet. */
+  readonly #arrived: Waiting[] = []
   #isBusy = false
   #isOver = false
   #usedTo: number
@@ -88,24 +99,27 @@ export class OrderQueue {
   }
 
   get length(): number {
-    return this.#waiting.length
+    return this.#unfinished.size
   }
 
   /** The number of the oldest message that is not finished. */
   get oldest(): number | undefined {
-    return this.#waiting.find(({ number }) => number !== undefined)?.number
+    for (const { number } of this.#unfinished) if (number !== undefined) return number
+    return undefined
   }
 
   /** After a sequence reset the waiting requests are still sent, but the client can no longer be asked for them. */
   forgetNumbers(): void {
-    for (const one of this.#waiting) one.number = undefined
+    for (const one of this.#unfinished) one.number = undefined
   }
 
   add(message: FixMessage, number: number): void {
-    this.#waiting.push({ message, number })
+    const waiting = { message, number }
+    this.#unfinished.add(waiting)
+    this.#arrived.push(waiting)
     if (this.#isBusy) return
     this.#isBusy = true
-    // Wait one event-loop iteration, so that orders that arrive together share a batch.
+    // Wait one event-loop iteration, so that orders that arrive together share one write to the disk.
     setImmediate(() => void this.#work())
   }
 
@@ -115,41 +129,65 @@ export class OrderQueue {
 
   async #work(): Promise<void> {
     try {
-      while (this.#waiting.length > 0 && !this.#isOver) {
-        const count = await this.#next()
-        this.#waiting.splice(0, count)
-        if (!this.#isOver) this.#parts.onDone()
+      while (this.#arrived.length > 0 && !this.#isOver) {
+        const group = this.#arrived.splice(0)
+        const books: (BookBody | undefined)[] = []
+        for (const { message } of group) books.push(await this.#findBook(message))
+        if (!this.#isOver) this.#handOver(group, books)
       }
     } catch (error) {
-      if (!this.#isOver) this.#parts.onFault(error)
+      this.#fail(error)
     }
     this.#isBusy = false
   }
 
-  /** Processes the oldest messages and resolves with their count. Rejects if the server does not respond. */
-  async #next(): Promise<number> {
-    const { message } = this.#waiting[0] as Waiting
-    if (message.type === type.massCancelRequest) {
-      await this.#cancelAll(message)
-      return 1
-    }
+  #fail(error: unknown): void {
+    if (!this.#isOver) this.#parts.onFault(error)
+  }
+
+  async #findBook(message: FixMessage): Promise<BookBody | undefined> {
     const symbol = message.get(tag.symbol)
-    const book = await this.#parts.books.find(symbol)
-    if (this.#isOver) return 1
+    return symbol === undefined ? undefined : await this.#parts.books.find(symbol)
+  }
+
+  /** Gives the session the messages' requests, in order, once their ClOrdIDs are in the file. */
+  #handOver(group: readonly Waiting[], books: readonly (BookBody | undefined)[]): void {
+    const { account, store } = this.#parts
+    const steps = group.map(({ message }, at) => this.#plan(message, books[at]))
+
+    store.log.trim(() => new Set(account.reports.orders.flatMap(({ name, number }) => [name, number])))
+    if (steps.some((step) => step?.needsSync)) store.sync()
+    else store.flush()
+
+    for (const [at, waiting] of group.entries())
+      Promise.resolve(steps[at]?.send())
+        .then(() => {
+          this.#unfinished.delete(waiting)
+          if (!this.#isOver) this.#parts.onDone()
+        })
+        .catch((error: unknown) => this.#fail(error))
+  }
+
+  /** Returns `undefined` if there is nothing to send. */
+  #plan(message: FixMessage, book: BookBody | undefined): Step | undefined {
+    if (message.type === type.massCancelRequest) {
+      const upTo = Math.max(1, this.#usedTo, this.#parts.account.reports.highest)
+      return { needsSync: false, send: () => cancelAll(this.#parts, message, book, upTo) }
+    }
     if (book === undefined) {
       this.#refuse(message, {
         reason: ordRejReason.unknownSymbol,
         text: 'Symbol (55) is not traded in this market',
       })
-      return 1
+      return undefined
     }
-    const others = this.#waiting.findIndex(
-      (one) => one.message.type === type.massCancelRequest || one.message.get(tag.symbol) !== symbol,
-    )
-    const together = this.#waiting.slice(0, Math.min(ordersPerBatchMax, others === -1 ? this.length : others))
-    const prepared = together.flatMap((one) => this.#prepare(one.message, book) ?? [])
-    if (prepared.length > 0) await this.#send(book.id, prepared)
-    return together.length
+
+    const prepared = this.#prepare(message, book)
+    if (prepared === undefined) return undefined
+    // A ClOrdID that is not the order number exists nowhere else. If it were lost, a resent order would be placed twice.
+    const { number, type: kind } = prepared.request
+    const needsSync = kind !== 'cancel_order' && idOf(message) !== String(number)
+    return { needsSync, send: () => this.#send(book.id, prepared) }
   }
 
   /** Returns `undefined` if there is nothing to send, because the request was rejected or is a repeat. */
@@ -202,7 +240,7 @@ export class OrderQueue {
         text: 'This session has run out of order numbers. Log on with another SenderSubID',
       }
 
-    let request: BatchedRequest
+    let request: SingleRequest
     if (message.type === type.newOrder) {
       const read = readOrder(message, book)
       if ('reason' in read) return read
@@ -234,31 +272,36 @@ export class OrderQueue {
     )
   }
 
-  async #send(bookId: string, prepared: readonly Prepared[]): Promise<void> {
-    const { account, house, session, store } = this.#parts
-    store.log.trim(() => new Set(account.reports.orders.flatMap(({ name, number }) => [name, number])))
-    // A ClOrdID that is not the order number exists nowhere else. If it were lost, a resent order would be placed twice.
-    const isMapped = ({ message, request }: Prepared): boolean =>
-      request.type !== 'cancel_order' && idOf(message) !== String(request.number)
-    if (prepared.some(isMapped)) store.sync()
-    else store.flush()
-
-    // All are handed over together, so that the session can put them into as few frames as the server takes.
-    const sent = prepared.map(({ request }) => house.session.trade({ ...request, bookId, session }))
-    for (const [at, result] of (await Promise.allSettled(sent)).entries()) {
-      const one = prepared[at] as Prepared
-      if (result.status === 'rejected') this.#failed(one, result.reason)
-      else if (result.value.type === 'order_rejected') this.#refused(one, result.value.code)
-      else if (one.request.type === 'replace_order') this.#noteAccepted(one.request.number)
+  async #send(bookId: string, prepared: Prepared): Promise<void> {
+    const { house, session } = this.#parts
+    const { request } = prepared
+    let outcome: OrderOutcome
+    try {
+      outcome = await house.session.trade({ ...request, bookId, session })
+    } catch (error) {
+      return await this.#failed(prepared, error)
     }
+
+    if (outcome.type === 'order_rejected') await this.#refused(prepared, outcome.code)
+    else if (request.type === 'replace_order') this.#noteAccepted(request.number)
   }
 
   /** Throws the error again, unless the server has responded. */
-  #failed({ message }: Prepared, error: unknown): void {
+  async #failed(prepared: Prepared, error: unknown): Promise<void> {
     if (!(error instanceof ClientError) || error.frameCode === undefined) throw error
     // A malformed request is rejected, because the client would otherwise resend it forever. An old one is reported from the stream.
     if (error.code === 'frame_refused')
-      this.#refuse(message, { reason: ordRejReason.other, text: error.message })
+      this.#refuse(prepared.message, { reason: ordRejReason.other, text: error.message })
+    else if (prepared.request.type === 'cancel_order') await this.#settleDoubt(prepared)
+  }
+
+  /** The exchange has no record of whether a resent cancellation worked, but the account's stream shows it. */
+  async #settleDoubt(prepared: Prepared): Promise<void> {
+    const { account } = this.#parts
+    await account.catchUp()
+    const order = account.reports.find(prepared.request.number)
+    const isCancelled = order !== undefined && 'status' in order && order.status === '4'
+    if (!isCancelled) await this.#refused(prepared, 'order_not_found')
   }
 
   /** Records the order's current ClOrdID, which the account cannot supply after a sequence reset. */
@@ -268,14 +311,20 @@ export class OrderQueue {
     if (request !== undefined) store.noteRequest({ ...request, isAccepted: true })
   }
 
-  #refused({ isNewCancel, message, request }: Prepared, code: string): void {
-    const { store } = this.#parts
+  async #refused({ isNewCancel, message, request }: Prepared, code: string): Promise<void> {
+    const { account, store } = this.#parts
     if (request.type !== 'cancel_order' && !unrecorded.has(code)) return
     if (isNewCancel)
       store.noteCancels(
         request.number,
         store.log.cancelsOf(request.number).filter((id) => id !== idOf(message)),
       )
+
+    // The response can overtake the report of the fill that it has crossed, and the reject must show that status.
+    if (code === 'order_not_found' && store.log.get(request.number)?.ended === undefined)
+      await account.catchUp()
+    if (this.#isOver) return
+
     const reason = rejectReasons[code] ?? ordRejReason.other
     this.#refuse(message, { reason, text: titleOf(code) })
   }
@@ -290,50 +339,12 @@ export class OrderQueue {
     if (message.type !== type.newOrder) {
       const origId = message.get(tag.origClOrdId) ?? 'NONE'
       const kind = message.type === type.cancelRequest ? 'cancel' : 'replace'
-      const order = account.reports.get(store.log.orderOf(origId) ?? 0)
+      const order = account.reports.find(store.log.orderOf(origId) ?? 0)
       send(...cancelReject({ kind, id, origId, order, reason, text }))
       return
     }
     const side = message.get(tag.side) ?? '7'
     const bookId = `${marketId}:${message.get(tag.symbol) ?? 'NONE'}`
     send(...orderReject({ id, bookId, side, reason, text }, `R${nowMs()}-${account.numbers.next}`, nowMs()))
-  }
-
-  async #cancelAll(message: FixMessage): Promise<void> {
-    const { account, books, house, marketId, send, session } = this.#parts
-    const kind = message.get(tag.massCancelRequestType) ?? ''
-    const symbol = message.get(tag.symbol)
-    const book = kind === '1' ? await books.find(symbol) : undefined
-    const side = readSide(message)
-    const answer = (response: string, ...more: readonly Field[]): void =>
-      send(
-        [tag.msgType, type.massCancelReport],
-        [tag.clOrdId, message.get(tag.clOrdId) ?? 'NONE'],
-        [tag.orderId, 'NONE'],
-        [tag.massCancelRequestType, kind],
-        [tag.massCancelResponse, response],
-        ...more,
-      )
-    const reject = (reason: number, text: string): void =>
-      answer('0', [tag.massCancelRejectReason, reason], [tag.text, text])
-    // Ignoring a filter would cancel more orders than the client asked for.
-    if (kind !== '1' && kind !== '7')
-      return reject(0, 'MassCancelRequestType (530) must be 1 (one symbol) or 7 (all orders)')
-    if (kind === '1' && book === undefined) return reject(1, 'Symbol (55) is not traded in this market')
-    if (side === undefined && message.get(tag.side) !== undefined)
-      return reject(99, 'Side (54) must be 1 (buy) or 2 (sell)')
-    if (message.get(tag.tradingSessionId) !== undefined)
-      return reject(6, 'TradingSessionID (336) is not supported')
-    const outcome = await house.session.trade({
-      type: 'cancel_orders',
-      marketId,
-      session,
-      upTo: Math.max(1, this.#usedTo, account.reports.highest),
-      ...(book !== undefined && { bookId: book.id }),
-      ...(side !== undefined && { side }),
-    })
-    if (outcome.type === 'orders_cancelled') answer(kind, [tag.totalAffectedOrders, outcome.count])
-    else
-      reject(99, outcome.type === 'order_rejected' ? titleOf(outcome.code) : 'The orders were not cancelled')
   }
 }

@@ -29,6 +29,11 @@ export interface OrderFacts {
   readonly paid: number
 }
 
+/** An order as it was when it ended. `status` is its OrdStatus (39): filled, cancelled or expired. */
+export interface EndedOrder extends OrderFacts {
+  readonly status: '2' | '4' | 'C'
+}
+
 export type OrderEvent = Extract<StreamEventBody, { readonly number: number; readonly bookId: string }>
 
 export interface ReportContext {
@@ -58,12 +63,17 @@ const refusedBecause: Readonly<Partial<Record<RejectionCode, number>>> = {
 export const titleOf = (code: string): string =>
   (rejections as Readonly<Record<string, { readonly title: string } | undefined>>)[code]?.title ?? code
 
+const findStatus = (order: OrderFacts | EndedOrder): string =>
+  'status' in order ? order.status : order.filled === 0 ? '0' : '1'
+
 export class Reports {
   readonly #context: ReportContext
   readonly #orders = new Map<number, OrderFacts>()
+  readonly #onEnded: ((order: EndedOrder) => void) | undefined
   #highest = 0
 
-  constructor(context: ReportContext, orders: readonly OrderFacts[]) {
+  constructor(context: ReportContext, orders: readonly OrderFacts[], onEnded?: (order: EndedOrder) => void) {
+    this.#onEnded = onEnded
     this.#context = context
     for (const order of orders) this.#keep(order)
   }
@@ -74,6 +84,11 @@ export class Reports {
 
   get(number: number): OrderFacts | undefined {
     return this.#orders.get(number)
+  }
+
+  /** An order that is open, or whose end the gateway has seen. */
+  find(number: number): OrderFacts | EndedOrder | undefined {
+    return this.#orders.get(number) ?? this.#context.log.get(number)?.ended
   }
 
   /** The highest order number in the events so far. It may come from an order that was placed over HTTP. */
@@ -121,9 +136,12 @@ export class Reports {
   }
 
   /** Builds the report that answers an order status request. */
-  status(order: OrderFacts, atMs: number, seq: string): readonly Field[] {
-    const status = order.filled === 0 ? '0' : '1'
-    return this.#report(order, { serverTime: atMs, seq }, { exec: 'I', status })
+  status(order: OrderFacts | EndedOrder, atMs: number, seq: string): readonly Field[] {
+    return this.#report(
+      order,
+      { serverTime: atMs, seq },
+      { exec: 'I', status: findStatus(order), isOver: 'status' in order },
+    )
   }
 
   #keep(order: OrderFacts): void {
@@ -134,7 +152,7 @@ export class Reports {
     const { fee, isMaker, left, price, quantity } = event
     const filled = before.filled + quantity
     const order = { ...before, filled, paid: before.paid + price * quantity }
-    if (left === 0) this.#drop(before)
+    if (left === 0) this.#end({ ...order, status: '2' })
     else this.#keep(order)
     const quote = this.#context.quoteOf(event.bookId)
     return this.#report(order, event, { exec: 'F', status: left === 0 ? '2' : '1' }, [
@@ -147,9 +165,9 @@ export class Reports {
   }
 
   #ended(order: OrderFacts, event: Extract<OrderEvent, { type: 'order_ended' }>): readonly Field[] {
-    this.#drop(order)
     const isOverByTime = event.reason === 'expired' || event.reason === 'day_over'
     const code = isOverByTime ? 'C' : '4'
+    this.#end({ ...order, status: code })
     const { log } = this.#context
     const [id] = event.reason === 'cancelled' ? log.cancelsOf(order.number) : []
     const more: Field = id === undefined ? [tag.text, event.reason] : [tag.origClOrdId, log.idOf(order.name)]
@@ -162,7 +180,7 @@ export class Reports {
     const name = replacement === 0 ? before.name : replacement
     const order = { ...before, orderId, price, quantity, name }
     this.#keep(order)
-    const status = order.filled === 0 ? '0' : '1'
+    const status = findStatus(order)
     if (replacement !== 0)
       return this.#report(order, event, { exec: '5', status }, [
         [tag.origClOrdId, this.#context.log.idOf(before.name)],
@@ -180,7 +198,7 @@ export class Reports {
         ? ordRejReason.unknownOrder
         : (refusedBecause[code as RejectionCode] ?? ordRejReason.other)
     if (replaced === undefined) return this.#rejected(event, reason, titleOf(code))
-    const order = this.#orders.get(replaced)
+    const order = this.find(replaced)
     const origId = log.idOf(order?.name ?? replaced)
     return cancelReject({ kind: 'replace', id: log.idOf(number), origId, order, reason, text: titleOf(code) })
   }
@@ -192,8 +210,9 @@ export class Reports {
     return orderReject({ id: log.idOf(number), bookId, side, reason, text }, String(seq), serverTime)
   }
 
-  #drop(order: OrderFacts): void {
+  #end(order: EndedOrder): void {
     this.#orders.delete(order.number)
+    this.#onEnded?.(order)
   }
 
   #report(
@@ -276,13 +295,14 @@ interface RefusedChange {
   /** ClOrdID and OrigClOrdID. */
   readonly id: string
   readonly origId: string
-  /** `undefined` if the order is not open. */
-  readonly order: OrderFacts | undefined
+  /** `undefined` if the order is unknown or was rejected. */
+  readonly order: OrderFacts | EndedOrder | undefined
   /** An OrdRejReason, which is translated to a CxlRejReason. */
   readonly reason: number
   readonly text: string
 }
 
+const tooLateToCancel = 0
 const cxlRejReasons: Readonly<Record<number, number>> = {
   [ordRejReason.unknownOrder]: 1,
   [ordRejReason.duplicate]: 6,
@@ -290,14 +310,15 @@ const cxlRejReasons: Readonly<Record<number, number>> = {
 
 /** The OrderCancelReject for a cancel request or replacement. */
 export function cancelReject({ id, kind, order, origId, reason, text }: RefusedChange): readonly Field[] {
+  const isTooLate = reason === ordRejReason.unknownOrder && order !== undefined && 'status' in order
   return [
     [tag.msgType, type.orderCancelReject],
     [tag.orderId, order?.orderId ?? 'NONE'],
     [tag.clOrdId, id],
     [tag.origClOrdId, origId],
-    [tag.ordStatus, order === undefined ? '8' : order.filled === 0 ? '0' : '1'],
+    [tag.ordStatus, order === undefined ? '8' : findStatus(order)],
     [tag.cxlRejResponseTo, kind === 'cancel' ? '1' : '2'],
-    [tag.cxlRejReason, cxlRejReasons[reason] ?? ordRejReason.other],
-    [tag.text, text],
+    [tag.cxlRejReason, isTooLate ? tooLateToCancel : (cxlRejReasons[reason] ?? ordRejReason.other)],
+    [tag.text, isTooLate ? `Too late to ${kind}` : text],
   ]
 }

@@ -6,6 +6,7 @@
  */
 import type { Side, TimeInForce } from '../../protocol/exchange/exchange.ts'
 import { readWholeNumber } from './message.ts'
+import type { EndedOrder } from './reports.ts'
 
 /** The terms of an order that a replacement cannot change. */
 export interface FixedTerms {
@@ -30,6 +31,8 @@ export interface NumberedRequest {
   readonly replaces?: number
   /** The exchange accepted this replacement. */
   readonly isAccepted?: boolean
+  /** Set once the order has ended, for requests that come too late. */
+  readonly ended?: EndedOrder
 }
 
 /**

@@ -6,7 +6,7 @@
  *   o 17 3                sequence numbers 17 to 19 went to messages that are not reports of account events
  *   i 55                  the next sequence number expected from the client
  *   confirmed [18]        the client was last heard from, with no gap, when our next sequence number was 18
- *   request {…}           a new order or replacement, with its ClOrdID and order number
+ *   request {…}           a new order or replacement, with its ClOrdID and order number. A later line adds how it ended
  *   cancels [7,["C-1"]]   the cancel requests for order 7
  *   sent {…}              a message that can be resent but has no account event, such as a reject
  *   r 12 7, c 13 7, x 13  format 1 only: 12 replaces order 7, 13 cancels it, 13 was rejected
@@ -32,7 +32,7 @@ import { dirname, join } from 'node:path'
 import { syncFolder } from '../../lib/runtime/sync-path.ts'
 import type { Field } from './message.ts'
 import type { Block } from './numbers.ts'
-import type { OrderFacts } from './reports.ts'
+import type { EndedOrder, OrderFacts } from './reports.ts'
 import { type NumberedRequest, RequestLog } from './request-log.ts'
 
 export interface Checkpoint {
@@ -155,6 +155,13 @@ export class SessionStore {
   noteRequest(request: NumberedRequest): void {
     this.log.add(request)
     this.#add(formatLine('request', request))
+  }
+
+  noteEnded(ended: EndedOrder): void {
+    const { number } = ended
+    const request = this.log.get(number) ?? { number, id: String(number) }
+    // Events since the last checkpoint are replayed at each logon.
+    if (request.ended === undefined) this.noteRequest({ ...request, ended })
   }
 
   noteCancels(order: number, ids: readonly string[]): void {

@@ -52,7 +52,7 @@ export class Trader {
   #showOrder(message: FixMessage): void {
     const { account, nowMs, send, store } = this.#parts
     const name = message.get(tag.clOrdId) ?? 'NONE'
-    const order = account.reports.get(store.log.orderOf(name) ?? 0)
+    const order = account.reports.find(store.log.orderOf(name) ?? 0)
     if (order !== undefined) send(...account.reports.status(order, nowMs(), '0'))
     else send(...this.#nothing(message, name))
   }

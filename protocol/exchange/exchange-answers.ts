@@ -114,7 +114,14 @@ export const batchAnswers = list(
 )
 export type BatchAnswers = z.infer<typeof batchAnswers>
 /** 200 of POST /orders/batch. */
-export const batchBody = z.strictObject({ answers: batchAnswers })
+export const batchBody = z.strictObject({
+  answers: batchAnswers,
+  problems: list(z.strictObject({ type: z.string(), title: z.string(), status: count, code: rejectionCode }))
+    .exactOptional()
+    .describe(
+      'With `withProblems`: for each `code` among the answers, the problem that a single request gets',
+    ),
+})
 export type BatchBody = z.infer<typeof batchBody>
 
 const ownTrade = z.strictObject({
@@ -146,6 +153,10 @@ export const accountBody = z.strictObject({
   suspended: z.boolean(),
   seq: count,
   numbers: list(count).describe('The highest number that was used in each session'),
+  hasClientSessions: z
+    .literal(true)
+    .exactOptional()
+    .describe('Sessions 16 to 18 exist. Absent while an upgrade from 0.12.0 is unfinished'),
   balances: list(z.strictObject({ asset: z.string(), available: count, held: count })),
   orders: list(ownOrder),
   next: count.exactOptional(),

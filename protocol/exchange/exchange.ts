@@ -15,7 +15,7 @@ import {
   reasonLengthMax,
   sessionsPerAccountMax,
 } from '../limits.ts'
-import { count, instantMs, integer, line, list, subjectId } from '../values/fields.ts'
+import { ageMs, count, instantMs, integer, line, list, subjectId } from '../values/fields.ts'
 
 const positive = integer(1, Number.MAX_SAFE_INTEGER, '')
 function idOf(what: string) {
@@ -77,17 +77,35 @@ const placed = {
 }
 const replaced = { order: positive, price: positive, quantity: positive }
 
-const placeRequest = z.object({ type: z.literal('place_order'), number: positive, ...placed })
-const replaceRequest = z.object({ type: z.literal('replace_order'), number: positive, ...replaced })
-const cancelRequest = z.object({ type: z.literal('cancel_order'), number: positive })
-const requestError =
-  'must be an object whose type is place_order (unless given), replace_order or cancel_order'
+const ownBook = {
+  bookId: bookId.exactOptional().describe("A book of the batch's market. Default: the batch's book"),
+  number: positive,
+}
+
+const cancelledUpTo = {
+  marketId,
+  upTo: positive,
+  bookId: bookId.exactOptional().describe('Default: every book of the market'),
+  side: side.exactOptional(),
+}
 
 /** One request in a batch. It has the fields of its frame, except those that the whole batch shares. */
-const batched = z.discriminatedUnion('type', [placeRequest, replaceRequest, cancelRequest], {
-  error: requestError,
-})
+const batched = z.discriminatedUnion(
+  'type',
+  [
+    z.object({ type: z.literal('place_order'), ...ownBook, ...placed }),
+    z.object({ type: z.literal('replace_order'), ...ownBook, ...replaced }),
+    z.object({ type: z.literal('cancel_order'), ...ownBook }),
+    z.object({ type: z.literal('cancel_orders'), ...cancelledUpTo }),
+  ],
+  {
+    error:
+      'must be an object whose type is place_order (unless given), replace_order, cancel_order or cancel_orders',
+  },
+)
 export type BatchedRequest = z.infer<typeof batched>
+/** A request of a batch that concerns one order. */
+export type SingleRequest = Extract<BatchedRequest, { readonly number: number }>
 
 function fillRequest(value: unknown): unknown {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value
@@ -96,36 +114,20 @@ function fillRequest(value: unknown): unknown {
 }
 
 const requestsError = `must be an array of 1 to ${ordersPerBatchMax} requests`
-const listRequests = <Request extends BatchedRequest>(request: z.ZodType<Request>) =>
-  z
-    .array(z.preprocess(fillRequest, request), { error: requestsError })
-    .min(1, { error: requestsError })
-    .max(ordersPerBatchMax, { error: requestsError })
-    .refine(isNumberedUpward, { error: 'must number its orders and replacements in ascending order' })
-
-const requests = listRequests(batched)
-
-const ownBook = {
-  bookId: bookId
-    .exactOptional()
-    .describe("Another book of the batch's market. Send it only if `hello` has `canMixBooks`"),
-}
-
-/** The requests of a batch on a socket, where each may name its own book. */
-export const mixedRequests = listRequests(
-  z.discriminatedUnion(
-    'type',
-    [placeRequest.extend(ownBook), replaceRequest.extend(ownBook), cancelRequest.extend(ownBook)],
-    { error: requestError },
-  ),
-)
+const requests = z
+  .array(z.preprocess(fillRequest, batched), { error: requestsError })
+  .min(1, { error: requestsError })
+  .max(ordersPerBatchMax, { error: requestsError })
+  .refine(isNumberedUpward, { error: 'must number its orders and replacements in ascending order' })
 
 /**
  * Order numbers must increase, because a number that is not higher than an earlier one is treated as a
  * duplicate.
  */
 function isNumberedUpward(all: readonly BatchedRequest[]): boolean {
-  const numbers = all.flatMap(({ number, type }) => (type === 'cancel_order' ? [] : [number]))
+  const numbers = all.flatMap((one) =>
+    one.type === 'place_order' || one.type === 'replace_order' ? [one.number] : [],
+  )
   return numbers.every((number, at) => at === 0 || number > (numbers[at - 1] as number))
 }
 
@@ -139,16 +141,29 @@ export const orderRequests = {
   replace_order: { ...numbered, ...replaced },
   cancel_order: numbered,
   /** Cancels a session's orders up to the number `upTo`, optionally only in one book or on one side. */
-  cancel_orders: {
-    marketId,
-    session,
-    upTo: positive,
-    bookId: bookId.exactOptional(),
-    side: side.exactOptional(),
-  },
+  cancel_orders: { ...cancelledUpTo, session },
   /** A batch is accepted or refused as a whole, and each request then gets its own result. */
   batch_orders: { bookId, session, requests },
 } as const
+
+/** The body of POST /orders/batch. */
+export const batchRequest = z.object({
+  ...orderRequests.batch_orders,
+  bookId: bookId.exactOptional().describe('Leave it out if each request names its own book'),
+  withProblems: z
+    .boolean({ error: 'must be true or false' })
+    .exactOptional()
+    .describe('Adds `problems` to the response'),
+})
+
+/** The field of a frame that cancels single orders. Over HTTP, `Idempotency-Age` takes its place. */
+export const cancellationAge = {
+  ageMs: ageMs
+    .exactOptional()
+    .describe(
+      'In a retry: the time since the first attempt. An order that is already cancelled then counts as cancelled',
+    ),
+}
 
 /**
  * The depths (levels per side) that a subscriber may choose. There are few, because each is computed once for

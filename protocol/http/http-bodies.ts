@@ -10,7 +10,7 @@ import { z } from 'zod'
 import { auctionTerms, lotTerms, termsChanges, version } from '../auctions/auction-terms.ts'
 import { buyerChanges, interestNotices } from '../auctions/buyers.ts'
 import { notificationKind, notificationKinds } from '../auctions/notifications.ts'
-import { marketBodies, orderRequests } from '../exchange/exchange.ts'
+import { batchRequest, marketBodies, orderRequests } from '../exchange/exchange.ts'
 import * as limits from '../limits.ts'
 import { orderMarkRequest, ordersMarkRequest, undoSimulationRequest } from '../office/after-sale.ts'
 import { consignorBodies } from '../office/billing/consignors.ts'
@@ -359,7 +359,7 @@ export const httpBodies = {
   /** POST /orders/cancel-all */
   cancelOrders: z.object(orderRequests.cancel_orders),
   /** POST /orders/batch */
-  batchOrders: z.object(orderRequests.batch_orders),
+  batchOrders: batchRequest,
   /** POST /tokens/renew */
   renewToken: z.object({}),
   revokeTokens: z

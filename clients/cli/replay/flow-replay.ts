@@ -7,7 +7,7 @@
  * docs/internals/spec.md BOOK8, ORDER7.
  */
 import { setTimeout as delay } from 'node:timers/promises'
-import type { BatchedRequest, BookEvent } from '../../../protocol/exchange/exchange.ts'
+import type { BookEvent, SingleRequest } from '../../../protocol/exchange/exchange.ts'
 import type { BatchAnswers } from '../../../protocol/exchange/exchange-answers.ts'
 import { ordersPerBatchMax } from '../../../protocol/limits.ts'
 import type { HouseHttp, Session } from '../../core/index.ts'
@@ -42,7 +42,7 @@ interface Known extends Named {
 interface Run {
   readonly side: Side
   readonly parts: { readonly seq: number; readonly message: FlowMessage; readonly named: Named | undefined }[]
-  readonly requests: BatchedRequest[]
+  readonly requests: SingleRequest[]
 }
 
 /** The report is brought up to date after this many messages, which limits the events held in memory. */
@@ -133,7 +133,7 @@ export class FlowReplay {
     this.report.take({ seq, message, placed: placedBy(answer, this.#known.get(message.id) as Known) })
   }
 
-  #place({ id, isBuy, isIoc, price, quantity }: FlowMessage, side: Side): BatchedRequest {
+  #place({ id, isBuy, isIoc, price, quantity }: FlowMessage, side: Side): SingleRequest {
     const number = ++this.#numbers[side]
     this.#known.set(id, { id, isBuy, price, number })
     return { type: 'place_order', number, side, quantity, price, timeInForce: isIoc ? 'ioc' : 'gtc' }
@@ -154,7 +154,7 @@ export class FlowReplay {
     this.#count(run.parts.length)
   }
 
-  async #send(side: Side, requests: BatchedRequest[]): Promise<BatchAnswers> {
+  async #send(side: Side, requests: SingleRequest[]): Promise<BatchAnswers> {
     const { bookId, traders } = this.#options
     const { session } = traders[side]
     const outcome = await session.trade({ type: 'batch_orders', bookId, session: 0, requests })

@@ -1,41 +1,51 @@
 /**
  * Sends the requests of each trading session in the order of their calls.
  *
- *   waiting ──up to 100 consecutive orders and cancellations──▶ one frame ──response──▶ the next frame
+ *   waiting ──all that one batch can hold──▶ one frame ──response──▶ the next frame
  *
  * A trading session has one frame in flight. If it had more, a server could refuse one and take the next, whose higher number
  * would use up the refused one's. A burst is still fast, because the waiting requests share a batch.
  *
- * Invariant: a request is sent only together with all earlier ones that have not ended, or after them.
- * Source: docs/internals/spec.md CLIENT27.
+ * Cancel on disconnect:   (none) ──session_opened──▶ protected ──the socket closes──▶ ended ──session_opened──▶ protected
+ *
+ * Invariant: a request is sent only together with all earlier ones that have not ended, or after them. An order that was
+ * called for under cancel on disconnect is never sent without it.
+ * Source: docs/internals/spec.md CLIENT27, CLIENT81.
  */
 import { frameBytesMax, ordersPerBatchMax } from '../../../protocol/limits.ts'
-import type { RejectionCode } from '../../../protocol/rejection-codes.ts'
 import type { ClientFrameOf } from '../../../protocol/socket/client-frames.ts'
 import { isRetried } from '../../../protocol/socket/retried-errors.ts'
 import type { ServerFrameOf } from '../../../protocol/socket/server-frames.ts'
-import { splitBatches } from '../batches.ts'
 import { ClientError, type ClientErrorCode } from '../errors.ts'
 import { copyRequest } from '../exchange/copy-request.ts'
-import { findTradingSession } from '../exchange/trading-turns.ts'
+import {
+  countMergeable,
+  findTradingSession,
+  listEntries,
+  listShares,
+  placesOrders,
+  type Share,
+} from '../exchange/merged-requests.ts'
 import type { Clock, Random } from '../ports.ts'
-import type { OrderOutcome } from '../session-types.ts'
+import type { OrderOutcome, OrderRequest } from '../session-types.ts'
 import { chooseRetryDelay } from './backoff.ts'
+import { confirm, mergeRequests, pickOutcome } from './merged-frames.ts'
 
-type SingleFrame = ClientFrameOf<'place_order' | 'replace_order' | 'cancel_order'>
-export type OrderFrame = SingleFrame | ClientFrameOf<'cancel_orders' | 'batch_orders' | 'open_session'>
+export type OrderFrame = ClientFrameOf<OrderRequest['type']>
 
-interface Request {
-  readonly frame: OrderFrame
-  /** Removes the request from its queue, and tells its caller. Later calls do nothing. */
+interface Call {
+  readonly id: OrderFrame['id']
+  readonly request: OrderRequest
+  /** Removes the call from its queue, and tells its caller. Later calls do nothing. */
   readonly settle: (outcome: OrderOutcome | ClientError) => void
-  wasSent: boolean
+  /** When it was first sent, by the monotonic clock. */
+  sentMs?: number
 }
 
 interface Queue {
-  /** The requests that have not ended, oldest first. */
-  readonly requests: Set<Request>
-  inFlight?: { readonly id: OrderFrame['id']; readonly requests: readonly Request[] } | undefined
+  /** The calls that have not ended, oldest first. */
+  readonly calls: Set<Call>
+  inFlight?: { readonly id: OrderFrame['id']; readonly calls: readonly Call[] } | undefined
   /** Set while the queue waits for a retry. */
   cancelRetry?: (() => void) | undefined
   retries: number
@@ -56,9 +66,17 @@ export interface OrderQueuesOptions {
 
 const patienceMsDefault = 60_000
 
+const notProtected = (): ClientError =>
+  new ClientError(
+    'session_ended',
+    'the order was not placed, because its trading session has lost cancel on disconnect; send open_session first',
+  )
+
 export class OrderQueues {
   readonly #options: OrderQueuesOptions
   readonly #queues = new Map<string, Queue>()
+  /** The trading sessions that have asked for cancel on disconnect. */
+  readonly #protections = new Map<string, 'protected' | 'ended'>()
   /** The number of requests that have not ended. */
   size = 0
 
@@ -67,40 +85,71 @@ export class OrderQueues {
   }
 
   /** Rejects with `ClientError`, or with `TypeError` if JSON cannot hold the request. */
-  async add(given: OrderFrame): Promise<OrderOutcome> {
-    const frame = copyRequest(given)
+  async add(frame: OrderFrame): Promise<OrderOutcome> {
+    const { id, ...request } = copyRequest(frame)
     const { clock, patienceMs = patienceMsDefault } = this.#options
-    const key = findTradingSession(frame)
+    const key = findTradingSession(request)
     const queue: Queue = this.#queues.get(key) ?? {
-      requests: new Set(),
+      calls: new Set(),
       retries: 0,
       batchMax: ordersPerBatchMax,
     }
+    if (this.#protections.get(key) === 'ended' && placesOrders(request) && !isOpening(queue))
+      throw notProtected()
     this.#queues.set(key, queue)
 
     return await new Promise((resolve, reject) => {
       const settle = (outcome: OrderOutcome | ClientError): void => {
-        if (!queue.requests.delete(request)) return
+        if (!queue.calls.delete(call)) return
         this.size -= 1
         cancelTimeout()
-        if (queue.requests.size === 0) {
+        if (request.type === 'open_session') this.#noteOpening(key, queue, outcome)
+        if (queue.calls.size === 0) {
           queue.cancelRetry?.()
           this.#queues.delete(key)
         }
         if (outcome instanceof ClientError) reject(outcome)
         else resolve(outcome)
       }
-      const request: Request = { frame, settle, wasSent: false }
+      const call: Call = { id, request, settle }
       const cancelTimeout = clock.setTimer(patienceMs, () => {
-        giveUp(request, 'the request timed out', 'unreachable')
+        giveUp(call, 'the request timed out', 'unreachable')
         // Nobody waits for that response any more, so it must not hold up the later requests.
-        if (queue.inFlight?.requests.every((one) => !queue.requests.has(one))) this.#sendNext(queue)
+        if (queue.inFlight?.calls.every((one) => !queue.calls.has(one))) this.#sendNext(queue)
       })
 
-      queue.requests.add(request)
+      queue.calls.add(call)
       this.size += 1
       if (!queue.inFlight && !queue.cancelRetry) this.#sendNext(queue)
     })
+  }
+
+  /** Orders that wait behind `open_session` count on it, so they fail with it. */
+  #noteOpening(key: string, queue: Queue, outcome: OrderOutcome | ClientError): void {
+    if (!(outcome instanceof ClientError) && outcome.type === 'session_opened') {
+      this.#protections.set(key, 'protected')
+      return
+    }
+
+    if (outcome instanceof ClientError && outcome.code === 'outcome_unknown')
+      this.#protections.set(key, 'ended')
+    for (const { request, settle } of queue.calls) {
+      if (request.type === 'open_session') return
+      if (placesOrders(request)) settle(notProtected())
+    }
+  }
+
+  /** Call when the socket is given up. The server then cancels the orders of its protected sessions. */
+  endProtections(): void {
+    for (const [key, protection] of this.#protections) {
+      if (protection === 'ended') continue
+      this.#protections.set(key, 'ended')
+
+      const why = 'the socket has closed; if the order arrived, it traded or was cancelled on disconnect'
+      for (const { request, sentMs, settle } of this.#queues.get(key)?.calls ?? [])
+        if (placesOrders(request))
+          settle(sentMs === undefined ? notProtected() : new ClientError('outcome_unknown', why))
+    }
   }
 
   /** Call when a socket opens. */
@@ -113,9 +162,10 @@ export class OrderQueues {
     const queue = this.#findQueue(outcome.replyTo)
     if (!queue?.inFlight) return false
 
-    const { requests } = queue.inFlight
-    for (const [at, { frame, settle }] of requests.entries())
-      settle(confirm(requests.length === 1 ? outcome : pickOutcome(outcome, at, frame as SingleFrame)))
+    const { calls } = queue.inFlight
+    const shares = listShares(calls.map(({ request }) => request))
+    for (const [at, { id, request, settle }] of calls.entries())
+      settle(confirm(calls.length === 1 ? outcome : pickOutcome(outcome, shares[at] as Share, request, id)))
 
     queue.retries = 0
     queue.batchMax = Math.min(ordersPerBatchMax, 2 * queue.batchMax)
@@ -129,16 +179,16 @@ export class OrderQueues {
     if (!queue?.inFlight) return false
 
     const { clock, random } = this.#options
-    const { requests } = queue.inFlight
+    const { calls } = queue.inFlight
     const isFinal = final === true || !isRetried(code)
     queue.inFlight = undefined
-    queue.batchMax = Math.ceil(requests.length / 2)
+    queue.batchMax = Math.ceil(calls.flatMap(({ request }) => listEntries(request)).length / 2) || 1
 
     // A smaller batch may fit a full server, or leave out the one request that is malformed.
-    if (requests.length > 1 && (isFinal || code === 'overloaded')) this.#sendNext(queue)
+    if (calls.length > 1 && (isFinal || code === 'overloaded')) this.#sendNext(queue)
     else if (isFinal) {
       const reason = code === 'outcome_unknown' ? code : 'frame_refused'
-      requests[0]?.settle(new ClientError(reason, message, { frameCode: code }))
+      calls[0]?.settle(new ClientError(reason, message, { frameCode: code }))
       this.#sendNext(queue)
     } else {
       const delayMs = chooseRetryDelay(queue.retries++, retryAfterMs, random)
@@ -149,8 +199,9 @@ export class OrderQueues {
 
   /** Rejects all requests, because the session has closed permanently. */
   close(why: string, codeIfUnsent: ClientErrorCode): void {
-    for (const { requests } of this.#queues.values())
-      for (const request of requests) giveUp(request, why, codeIfUnsent)
+    // The latest first, so that an order behind `open_session` gets this reason too.
+    for (const { calls } of this.#queues.values())
+      for (const call of [...calls].reverse()) giveUp(call, why, codeIfUnsent)
   }
 
   #findQueue(replyTo: unknown): Queue | undefined {
@@ -159,95 +210,59 @@ export class OrderQueues {
 
   /** Sends the oldest requests, and stops waiting for any earlier response. */
   #sendNext(queue: Queue): void {
-    const { canMixBooks, nextFrameId, send } = this.#options
+    const { canMixBooks, clock, nextFrameId, send } = this.#options
     queue.cancelRetry?.()
     queue.cancelRetry = undefined
     queue.inFlight = undefined
 
-    const [first] = queue.requests
+    const [first] = queue.calls
     if (first === undefined) return
 
-    const batchable = listBatchable(queue, canMixBooks())
-    const requests = batchable.length > 1 ? batchable : [first]
-    // Each attempt has a new id, because a server may take a lower one for an order that its cancellation has overtaken.
+    const mergeable = listMergeable(queue, canMixBooks())
+    const merged = mergeable.length > 1 ? mergeRequests(mergeable.map(({ request }) => request)) : undefined
+    const calls = merged ? mergeable : [first]
+    const { type, ...fields } = merged ?? first.request
+    const nowMs = clock.monotonicMs()
+    // Each attempt has a new id, so that a late response to an earlier one is not taken for its own.
     const id = nextFrameId()
-    if (!send(requests.length > 1 ? buildBatch(requests, id) : { ...first.frame, id })) return
+    if (!send({ type, id, ...fields, ...describeAge(calls, nowMs) } as OrderFrame)) return
 
-    for (const request of requests) request.wasSent = true
-    queue.inFlight = { id, requests }
+    for (const call of calls) call.sentMs ??= nowMs
+    queue.inFlight = { id, calls }
   }
 }
 
-function giveUp({ settle, wasSent }: Request, why: string, codeIfUnsent: ClientErrorCode): void {
+function isOpening({ calls }: Queue): boolean {
+  for (const { request } of calls) if (request.type === 'open_session') return true
+  return false
+}
+
+function giveUp({ sentMs, settle }: Call, why: string, codeIfUnsent: ClientErrorCode): void {
   settle(
-    wasSent
-      ? new ClientError('outcome_unknown', `${why}; send the same request again`)
-      : new ClientError(codeIfUnsent, why),
+    sentMs === undefined
+      ? new ClientError(codeIfUnsent, why)
+      : new ClientError('outcome_unknown', `${why}; send the same request again`),
   )
 }
 
-/** The oldest requests, as far as one batch can hold them. */
-function listBatchable({ batchMax, requests }: Queue, canMixBooks: boolean): readonly Request[] {
-  const batchable: Request[] = []
-  let firstBookId: string | undefined
-  let highest = 0
-  for (const request of requests) {
-    const { frame } = request
-    if (!('number' in frame) || batchable.length === batchMax) break
-
-    firstBookId ??= frame.bookId
-    if (!canMixBooks && frame.bookId !== firstBookId) break
-    // Cancellations count too. Otherwise a resent batch would cancel an order that followed its cancellation.
-    if (frame.type !== 'cancel_order' && frame.number <= highest) break
-
-    highest = Math.max(highest, frame.number)
-    batchable.push(request)
+/** The oldest calls, as far as one batch can hold them. */
+function listMergeable({ batchMax, calls }: Queue, canMixBooks: boolean): readonly Call[] {
+  const oldest: Call[] = []
+  const findBook = ({ request }: Call): unknown => 'bookId' in request && request.bookId
+  for (const call of calls) {
+    if (oldest.length === batchMax || (!canMixBooks && findBook(call) !== findBook(oldest[0] ?? call))) break
+    oldest.push(call)
   }
 
-  const frames = batchable.map(({ frame }) => frame)
-  return batchable.slice(0, splitBatches(frames, batchMax, frameBytesMax)[0]?.length)
+  const requests = oldest.map(({ request }) => request)
+  return oldest.slice(0, countMergeable(requests, batchMax, frameBytesMax))
 }
 
-function buildBatch(batchable: readonly Request[], id: number): OrderFrame {
-  const frames = batchable.map(({ frame }) => frame as SingleFrame)
-  const { bookId, session } = frames[0] as SingleFrame
-  const requests = frames.map(({ id: _id, session: _session, bookId: ownBookId, ...request }) =>
-    ownBookId === bookId ? request : { ...request, bookId: ownBookId },
-  )
-  return { type: 'batch_orders', id, bookId, session, requests }
-}
-
-/** The response that a request of a batch would have got alone. */
-function pickOutcome(outcome: OrderOutcome, at: number, frame: SingleFrame): OrderOutcome {
-  const { bookId, id: replyTo, number } = frame
-  if (outcome.type !== 'orders_batched') return { ...outcome, replyTo }
-
-  const prefix = `requests.${at}.`
-  const ignoredFields = (outcome.ignoredFields ?? [])
-    .filter((path) => path.startsWith(prefix))
-    .map((path) => path.slice(prefix.length))
-  const answer = {
-    ...(outcome.answers[at] as (typeof outcome.answers)[number]),
-    ...(ignoredFields.length > 0 && { ignoredFields }),
-  }
-  if ('code' in answer) return { type: 'order_rejected', replyTo, ...answer }
-  if ('count' in answer) return { type: 'orders_cancelled', replyTo, ...answer }
-  return { type: 'order_placed', replyTo, bookId, session: outcome.session, number, ...answer }
-}
-
-/** In a batch, and from an older server, `repeated` says only that the number is used. */
-function confirm(response: OrderOutcome): OrderOutcome | ClientError {
-  if (response.type !== 'order_placed' || !response.repeated) return response
-
-  const { number, orderId, outcome, replyTo } = response
-  const { code, status = 'unknown' } = outcome ?? {}
-  if (status === 'refused') return { type: 'order_rejected', replyTo, code: code as RejectionCode }
-  if (status !== 'unknown' || orderId !== 0) return response
-  return new ClientError(
-    'outcome_unknown',
-    `number ${number} is used, but no record of its order was found`,
-    {
-      frameCode: 'outcome_unknown',
-    },
-  )
+/** A cancellation that is sent again says so, because its first attempt may be the reason why it finds no order. */
+function describeAge(calls: readonly Call[], nowMs: number): { readonly ageMs?: number } {
+  const sentMs = calls.find(
+    ({ request, sentMs }) =>
+      sentMs !== undefined && listEntries(request).some(({ type }) => type === 'cancel_order'),
+  )?.sentMs
+  return sentMs === undefined ? {} : { ageMs: Math.max(1, Math.ceil(nowMs - sentMs)) }
 }

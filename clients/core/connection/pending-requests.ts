@@ -138,6 +138,11 @@ export class PendingRequests {
     )
   }
 
+  /** Call when the socket is given up, which ends cancel on disconnect. */
+  endProtections(): void {
+    this.#orders.endProtections()
+  }
+
   /** Sends all pending requests on a new socket, in their original order. */
   resend(): void {
     for (const bid of this.#pending.values()) {

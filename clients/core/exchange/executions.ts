@@ -91,16 +91,16 @@ function findExecution(events: readonly OrderEvent[], number: number): Execution
 }
 
 /**
- * The executions of recent requests in session 0, by their numbers. One that cannot be read is `undefined`, because an error
+ * The executions of recent requests of a session, by their numbers. One that cannot be read is `undefined`, because an error
  * would suggest that the order failed, and the trader might place it twice.
  */
 export async function readExecutions(
   http: Pick<HouseHttp, 'stream'>,
-  bookId: string,
+  { bookId, session }: { readonly bookId: string; readonly session: number },
   numbers: readonly number[],
 ): Promise<ReadonlyMap<number, Execution | undefined>> {
   const readFrom = async (start: StreamQuery) =>
-    (await readEvents(http, bookId, start)).filter(({ session }) => session === 0)
+    (await readEvents(http, bookId, start)).filter((event) => event.session === session)
 
   try {
     let events = await readFrom({ last: latestEvents })

@@ -48,7 +48,7 @@ export interface HouseHttpOptions {
   readonly repeatsMax?: number
   /** The maximum number of retries when no response arrives, for example during a restart. Default: 3 for a write that its key protects and for a read that `failover` can send elsewhere, 1 for a read whose connection was closed, else 0. */
   readonly unreachableRepeatsMax?: number
-  /** The time limit of each attempt, including the response's body. Default: 30 seconds, or 10 minutes for a download and 40 for an upload. */
+  /** The time limit of each attempt, including the response's body. Default: 30 seconds, or 10 minutes for a download and 40 for an upload. An order also waits at most this long for its turn. */
   readonly timeoutMs?: number
   /** Treats reads like bids: one without a response after two seconds is sent once more. */
   readonly isUrgent?: boolean
@@ -66,7 +66,7 @@ export interface HouseHttpOptions {
 
 const repeatsMaxDefault = 5
 const resendsMaxDefault = 3
-const timeoutMsDefault = 30_000
+export const timeoutMsDefault = 30_000
 const downloadTimeoutMsDefault = 600_000
 /** Longer than the server waits for an upload that keeps moving. */
 const uploadTimeoutMsDefault = 2_400_000
@@ -101,6 +101,8 @@ export interface SendOptions {
   readonly headers?: Readonly<Record<string, string>>
   /** A 429 is reported instead of retried, for a rate limit that lasts minutes. */
   readonly reportsLimit?: true
+  /** `overloaded` is reported instead of retried, for a batch that can be made smaller. */
+  readonly reportsOverload?: true
   /** Sends no token. */
   readonly isAnonymous?: true
   /** Called when an attempt at a write may have taken effect without its response, so that a retry can find its own work. */
@@ -289,8 +291,7 @@ export class HttpRequester extends Opaque {
       this.#reportWarnings(headers, base)
       if (status >= 200 && status < 300) return received
 
-      const isRepeatable = (status === 429 && !write?.reportsLimit) || status === 503
-      if (!isRepeatable || repeatsMax <= 0) throw failureOf(received)
+      if (!asksForRetry(received, write) || repeatsMax <= 0) throw failureOf(received)
       repeatsMax -= 1
       await this.#pause(headers.get('retry-after'))
     }
@@ -405,6 +406,12 @@ function answerOf<Answer>({ response, text }: Received): Answer {
 const isLostBehindProxy = (received: Received): boolean =>
   (received.response.status === 502 || received.response.status === 504) &&
   failureOf(received) instanceof ClientError
+
+function asksForRetry(received: Received, { reportsLimit, reportsOverload }: SendOptions = {}): boolean {
+  const { status } = received.response
+  if (status === 429) return !reportsLimit
+  return status === 503 && !(reportsOverload && failureOf(received).code === 'overloaded')
+}
 
 const mayHaveApplied = (received: Received): boolean =>
   received.response.status >= 500 && failureOf(received).code !== 'overloaded'

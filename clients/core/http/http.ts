@@ -79,8 +79,9 @@ import type {
 import type { ServerFrameOf, StreamEventBody } from '../../../protocol/socket/server-frames.ts'
 import { callRoute, fillPath } from '../api/call.ts'
 import { copyRequest } from '../exchange/copy-request.ts'
-import { type TradingFields, TradingTurns } from '../exchange/trading-turns.ts'
-import { HttpRequester, type SendOptions } from './http-requester.ts'
+import { type OrderOptions, PostQueues } from '../exchange/post-queues.ts'
+import type { OrderRequest } from '../session-types.ts'
+import { type HouseHttpOptions, HttpRequester, timeoutMsDefault } from './http-requester.ts'
 
 /** The actions that an auction's manager can take. Each is the last segment of a route. */
 export type AuctionAction = 'close' | 'cancel' | 'pause' | 'resume'
@@ -117,18 +118,35 @@ export interface StreamQuery {
   readonly type?: StreamEventBody['type']
 }
 
-const orderPaths = /^\/orders(\/(replace|cancel|cancel-all|batch))?$/
+const orderTypes = new Map([
+  ['/orders', 'place_order'],
+  ['/orders/replace', 'replace_order'],
+  ['/orders/cancel', 'cancel_order'],
+  ['/orders/cancel-all', 'cancel_orders'],
+  ['/orders/batch', 'batch_orders'],
+])
 
 export class HouseHttp extends HttpRequester {
-  readonly #turns = new TradingTurns()
+  readonly #orders: PostQueues
 
-  /** The requests of one trading session are sent one at a time, in the order of the calls. */
-  override async send<Answer>(...request: Parameters<HttpRequester['send']>): Promise<Answer> {
-    const [method, path, given = {}, ...rest] = request
-    if (!orderPaths.test(path)) return await super.send(...request)
+  constructor(options: HouseHttpOptions) {
+    super(options)
+    this.#orders = new PostQueues({
+      clock: options.clock,
+      timeoutMs: options.timeoutMs ?? timeoutMsDefault,
+      post: (...request) => super.send('POST', ...request),
+      readAccount: (marketId) => this.account(marketId, { limit: 1 }),
+    })
+  }
 
-    const body = copyRequest(given as TradingFields)
-    return await this.#turns.run({ ...body }, () => super.send(method, path, body, ...rest))
+  /** The requests of one trading session take effect in the order of the calls. Those that wait leave together. */
+  override async send<Answer>(...given: Parameters<HttpRequester['send']>): Promise<Answer> {
+    const [method, path, body = {}, key, options = {}] = given
+    const type = method === 'POST' && orderTypes.get(path)
+    if (!type) return await super.send(...given)
+
+    const request = { ...copyRequest(body as object), type } as OrderRequest
+    return (await this.#orders.add({ path, request, key, options })) as Answer
   }
 
   registerBuyer(buyer: HttpRequestOf<'registerBuyer'>, key?: RequestId): Promise<BuyerRegisteredBody> {
@@ -565,7 +583,7 @@ export class HouseHttp extends HttpRequester {
   order(
     path: '/orders' | '/orders/replace' | '/orders/cancel' | '/orders/cancel-all',
     body: object,
-    options?: SendOptions,
+    options?: OrderOptions,
   ): Promise<OrderAnswer> {
     return this.send('POST', path, body, undefined, options)
   }

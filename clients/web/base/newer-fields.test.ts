@@ -8,7 +8,14 @@ import { featuresOn } from './features.ts'
 import { type NewerField, refuseNewerFields } from './newer-fields.ts'
 
 /** The newer fields and queries that the previous release may ignore, by the reason why no page suffers from that. */
-const harmless: Record<string, readonly string[]> = {}
+const harmless: Record<string, readonly string[]> = {
+  'the client sends it only in a batch without a book, which an older server refuses': [
+    'POST /orders/batch requests.bookId',
+    'POST /orders/batch requests.marketId',
+    'POST /orders/batch requests.upTo',
+    'POST /orders/batch withProblems',
+  ],
+}
 
 afterEach(() => {
   featuresOn.value = undefined

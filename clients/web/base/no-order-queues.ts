@@ -6,6 +6,7 @@ type Queues = Pick<queues.OrderQueues, keyof queues.OrderQueues>
 export class OrderQueues implements Queues {
   readonly size = 0
   readonly add: Queues['add'] = () => Promise.reject(new Error('pages use `placeOrder`, not `Session.trade`'))
+  readonly endProtections: Queues['endProtections'] = () => undefined
   readonly resend: Queues['resend'] = () => undefined
   readonly answered: Queues['answered'] = () => false
   readonly failed: Queues['failed'] = () => false

@@ -3,7 +3,8 @@
  *
  * An order without a response is retried for a while under the same number, so it is placed only once.
  */
-import type { OwnOrderBody } from '../../../protocol/exchange/exchange-answers.ts'
+import { findClientSession } from '../../../protocol/exchange/client-sessions.ts'
+import type { AccountBody, OwnOrderBody } from '../../../protocol/exchange/exchange-answers.ts'
 import type { RejectionCode } from '../../../protocol/rejection-codes.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { type Execution, readExecutions } from '../../core/exchange/executions.ts'
@@ -26,6 +27,8 @@ export interface OrderOutcome {
 
 export interface TradeRequestsOptions {
   readonly marketId: string
+  /** The account that the page shows, once it has loaded. */
+  readonly readAccount: () => AccountBody | undefined
   /** Called when an order got no response and is being retried. */
   readonly onSilence: () => void
 }
@@ -50,7 +53,11 @@ export class TradeRequests {
   }
 
   /** Rejects with the server's error if the order is refused. */
-  async place(order: NewOrder): Promise<OrderOutcome> {
+  async place(terms: NewOrder): Promise<OrderOutcome> {
+    const { marketId, readAccount } = this.#options
+    const account = readAccount() ?? (await this.#app.http.account(marketId, { limit: 1 }))
+    const order = { ...terms, session: findClientSession('page', account) }
+
     const untilMs = performance.now() + patienceMs
     const { answer, number } = await placeOrder(this.#app.http, order, async () => {
       if (this.#hasLeft || performance.now() > untilMs) throw new ClientError('unreachable', 'no answer')
@@ -62,7 +69,7 @@ export class TradeRequests {
     if (outcome?.status === 'refused')
       return { execution: undefined, isInDoubt: false, refusal: outcome.code as RejectionCode }
 
-    const execution = (await readExecutions(this.#app.http, order.bookId, [number])).get(number)
+    const execution = (await readExecutions(this.#app.http, order, [number])).get(number)
     return { execution, isInDoubt: 'repeated' in answer && !isExecutionOf(order, execution) }
   }
 

@@ -31,6 +31,7 @@ export function useTrader(marketId: string): Trader | undefined {
     () =>
       new TradeRequests(app, {
         marketId,
+        readAccount: () => account.peek(),
         onSilence() {
           isRetrying.value = true
         },

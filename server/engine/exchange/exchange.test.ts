@@ -132,7 +132,7 @@ describe('the exchange', () => {
     expect(await refused([])).toContain('1 to 100')
     expect(await refused(of(...Array.from({ length: 101 }, (_, at) => at + 1)))).toContain('1 to 100')
     expect(await refused(of(1, 3, 3))).toContain('ascending order')
-    expect(await refused([{ type: 'cancel_orders', number: 1 }])).toContain('cancel_order')
+    expect(await refused([{ type: 'open_session', number: 1 }])).toContain('cancel_order')
     expect(await refused([...of(1), { number: 2, side: 'buy', quantity: 0 }])).toContain('quantity')
     const account = await house.ask(`/accounts/${marketOf(bookId)}`, { token: ann })
     expect(account.body).toMatchObject({ numbers: [], orders: [] })

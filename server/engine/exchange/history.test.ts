@@ -139,6 +139,65 @@ test('ORDER7 a batch on a socket may name other books of its market only', async
   })
 })
 
+test('ORDER7 over HTTP, a request of a batch goes to its own book, and a batch can cancel everything', async () => {
+  const gold = await openMarket(house)
+  const marketId = gold.replace(':gold', '')
+  const silver = `${marketId}:silver`
+  await send(house.operatorToken, '/books', { id: silver, base: 'GOLD', quote: 'USD' })
+  await send(house.operatorToken, `/books/${silver}/phase`, { phase: 'continuous' })
+  const listBooks = async () =>
+    (await house.call(ann, 'showOwnAccount', { market: marketId })).orders.map(({ bookId }) => bookId)
+
+  await send(ann, '/orders/batch', {
+    bookId: gold,
+    requests: [
+      { ...buy, number: 1, bookId: silver },
+      { ...buy, number: 2 },
+    ],
+  })
+  expect(await listBooks()).toEqual([silver, gold])
+
+  const requests = [
+    { type: 'cancel_order', bookId: gold, number: 9 },
+    { type: 'cancel_orders', marketId, upTo: 2 },
+  ]
+  expect(await send(ann, '/orders/batch', { requests, withProblems: true })).toEqual({
+    answers: [{ code: 'order_not_found' }, { count: 2 }],
+    problems: [await send(ann, '/orders/cancel', { bookId: gold, number: 9 })],
+  })
+
+  for (const stray of [{}, { bookId: await openMarket(house) }]) {
+    const refused = [
+      { ...buy, number: 3, bookId: gold },
+      { ...buy, number: 4, ...stray },
+    ]
+    expect(await send(ann, '/orders/batch', { requests: refused })).toMatchObject({ code: 'field_invalid' })
+  }
+  expect(await listBooks()).toEqual([])
+})
+
+test('ORDER10 a resent cancellation says whether its order was cancelled or has traded', async () => {
+  const bookId = await openMarket(house)
+  await send(ann, '/orders/batch', { bookId, requests: [1, 2].map((number) => ({ ...buy, number })) })
+  await send(bob, '/orders', { bookId, ...sell, number: 1 })
+  await send(ann, '/orders/cancel', { bookId, number: 2 })
+
+  const socket = await client({ token: ann })
+  const requests = [1, 2, 3].map((number) => ({ type: 'cancel_order', bookId, number }))
+  const expected = [{ code: 'order_not_found' }, { count: 1 }, { code: 'outcome_unknown' }]
+  const resend = async (path: string, body: object) =>
+    (await house.ask(path, { token: ann, body, headers: { 'idempotency-age': '5' } })).body
+
+  expect(await Promise.all(requests.map((body) => resend('/orders/cancel', body)))).toMatchObject(expected)
+  expect(await resend('/orders/batch', { requests })).toEqual({ answers: expected })
+  for (const [at, request] of requests.entries())
+    expect(await socket.ask({ ...request, ageMs: 5 })).toMatchObject(expected[at] as object)
+  expect(await socket.ask({ type: 'batch_orders', bookId, requests, ageMs: 5 })).toMatchObject({
+    answers: expected,
+  })
+  expect(await send(ann, '/orders/cancel', { bookId, number: 2 })).toMatchObject({ code: 'order_not_found' })
+})
+
 test('ORDER2 the outcome is unknown if it cannot be read', async () => {
   const bookId = await playHistory()
   const socket = await client({ token: ann })

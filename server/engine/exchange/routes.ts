@@ -15,7 +15,9 @@ import type {
   OrdersBody,
   OwnTradesBody,
 } from '../../../protocol/exchange/exchange-answers.ts'
+import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
+import { problem } from '../../../protocol/http/problems.ts'
 import { type AuctionId, isId, type SubjectId } from '../../../protocol/ids.ts'
 import { writeCursor } from '../../../protocol/socket/streams.ts'
 import {
@@ -31,19 +33,25 @@ import type { ClientLimits } from '../auth/client-limits.ts'
 import {
   accountBody,
   batchAnswers,
-  batchCommands,
   bookBody,
+  findMarket,
   marketBody,
   marketOf,
-  type OrderBatch,
-  type OrderRequest,
   orderAnswer,
   orderCommand,
   placeOf,
   restingOrder,
   searchCost,
+  type TradingRequest,
+  unpackBatch,
 } from '../frames/exchange-frames.ts'
-import { findRetryRefusal, isNumberTaken, noRecord, readOutcomes } from '../frames/order-outcomes.ts'
+import {
+  confirmCancellation,
+  findRetryRefusal,
+  isNumberTaken,
+  noRecord,
+  readOutcomes,
+} from '../frames/order-outcomes.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../http/answers.ts'
 import {
   bidderOf,
@@ -223,48 +231,54 @@ async function listOwnTrades(ownTrades: OwnTrades, call: Call): Promise<HttpAnsw
   return jsonAnswer(200, answer)
 }
 
-async function order(
-  context: ExchangeContext,
-  call: Call,
-  request: Parameters<typeof orderCommand>[1],
-): Promise<HttpAnswer> {
+async function order(context: ExchangeContext, call: Call, request: TradingRequest): Promise<HttpAnswer> {
   const { clientLimits, clock, cluster, metrics } = context
   const identity = identityOf(call)
   const refusal = refusalNow(context, identity)
   if (refusal !== undefined) return refusal
   const sinceMs = clock.monotonicMs()
-  const asked = request as OrderRequest
-  const marketId = 'marketId' in asked ? asked.marketId : marketOf(asked.bookId)
-  const groupId = cluster.groupOf(marketId as AuctionId)
-  const reply = await proposeCounted(context, groupId, orderCommand(subjectOf(identity), request))
-  clientLimits.worked(identity, searchCost(asked.type, reply), clock.monotonicMs())
-  metrics.orders.add(1, { outcome: reply.ok ? 'accepted' : reply.code })
+  const groupId = cluster.groupOf(findMarket(request) as AuctionId)
+  const given = await proposeCounted(context, groupId, orderCommand(subjectOf(identity), request))
+  clientLimits.worked(identity, searchCost(request.type, given), clock.monotonicMs())
+  metrics.orders.add(1, { outcome: given.ok ? 'accepted' : given.code })
   metrics.orderSeconds.observe((clock.monotonicMs() - sinceMs) / 1000)
-  if (!reply.ok) return rejectionAnswer(reply)
-  if (asked.type === 'cancel_orders') return jsonAnswer(200, orderAnswer(reply))
 
-  const alone = { bookId: asked.bookId, session: asked.session, requests: [asked] }
-  const [outcome] = await readOutcomes(call.cluster, subjectOf(identity), alone, [reply])
+  const isResent = call.ageMs !== undefined
+  const [outcome] = await readOutcomes(call.cluster, subjectOf(identity), {
+    requests: [request],
+    replies: [given],
+    isResent,
+  })
+  const reply = confirmCancellation(given, outcome)
+  if (!reply.ok) return reply.code === 'outcome_unknown' ? answerUnknown() : rejectionAnswer(reply)
 
   // A client that has resent the request by itself hides that from its caller, who would take status 200 for success.
-  if (reply.type === 'order_known' && (call.ageMs !== undefined || isNumberTaken(outcome))) {
+  if (reply.type === 'order_known' && (isResent || isNumberTaken(outcome))) {
     const code = findRetryRefusal(reply.orderId, outcome)
-    if (code === 'outcome_unknown') return problemAnswer(code, { status: 409, detail: noRecord })
+    if (code === 'outcome_unknown') return answerUnknown()
     if (code !== undefined) return problemAnswer(code)
   }
   return jsonAnswer(200, orderAnswer(reply, outcome))
 }
 
+const answerUnknown = (): HttpAnswer => problemAnswer('outcome_unknown', { status: 409, detail: noRecord })
+
 /** Proposes a whole batch in one event-loop iteration, so that it shares one log entry. */
-async function batch(context: ExchangeContext, call: Call, asked: OrderBatch): Promise<HttpAnswer> {
+async function batch(
+  context: ExchangeContext,
+  call: Call,
+  body: HttpBodyOf<'batchOrders'>,
+): Promise<HttpAnswer> {
   const { clientLimits, backlog, clock, cluster, metrics } = context
   const identity = identityOf(call)
-  const { bookId, requests } = asked
+  const unpacked = unpackBatch(body)
+  if (!unpacked.ok) return invalid(unpacked.fault)
+  const { marketId, requests } = unpacked
   const refusal = refusalNow(context, identity, requests.length)
   if (refusal !== undefined) return refusal
   const sinceMs = clock.monotonicMs()
-  const groupId = cluster.groupOf(marketOf(bookId) as AuctionId)
-  const commands = batchCommands(subjectOf(identity), asked)
+  const groupId = cluster.groupOf(marketId as AuctionId)
+  const commands = requests.map((request) => orderCommand(subjectOf(identity), request))
   const bidders = commands.map(bidderOf)
   for (const bidder of bidders) backlog.add(bidder)
   let replies: readonly Reply[]
@@ -277,17 +291,28 @@ async function batch(context: ExchangeContext, call: Call, asked: OrderBatch): P
   }
   const seconds = (clock.monotonicMs() - sinceMs) / 1000
   for (const [at, reply] of replies.entries()) {
-    const { type } = requests[at] as OrderBatch['requests'][number]
+    const { type } = requests[at] as TradingRequest
     clientLimits.worked(identity, searchCost(type, reply), clock.monotonicMs())
     metrics.orders.add(1, { outcome: reply.ok ? 'accepted' : reply.code })
     metrics.orderSeconds.observe(seconds)
   }
 
-  const outcomes = await readOutcomes(call.cluster, subjectOf(identity), asked, replies)
-  const answers = batchAnswers(replies, outcomes)
+  const isResent = call.ageMs !== undefined
+  const outcomes = await readOutcomes(call.cluster, subjectOf(identity), { requests, replies, isResent })
+  const found = batchAnswers(replies, outcomes)
   // A client that has resent the batch by itself hides that from its caller, as with a single order.
-  const answer: BatchBody = { answers: call.ageMs === undefined ? answers : answers.map(repeatRefusal) }
+  const answers = isResent ? found.map(repeatRefusal) : found
+  const answer: BatchBody = { answers, ...(body.withProblems && { problems: listProblems(answers) }) }
   return jsonAnswer(200, answer)
+}
+
+/** Lets a client that has merged its callers' requests give each the error that they would have got alone. */
+function listProblems(answers: BatchBody['answers']): NonNullable<BatchBody['problems']> {
+  const codes = new Set(answers.flatMap((answer) => ('code' in answer ? [answer.code] : [])))
+  return [...codes].map((code) => {
+    const { status, title, type } = problem(code)
+    return { type, title, status: code === 'outcome_unknown' ? 409 : status, code }
+  })
 }
 
 /** Gives the retry of a refused order the response of its first attempt. */

@@ -18,6 +18,7 @@ import type {
   OwnOrderBody,
   RestingOrder,
 } from '../../../protocol/exchange/exchange-answers.ts'
+import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { ClientFrameOf } from '../../../protocol/socket/client-frames.ts'
 import type { StreamEventBody } from '../../../protocol/socket/server-frames.ts'
@@ -33,7 +34,7 @@ import {
   type StreamEvent,
   streamKindOf,
 } from '../../../state-cluster/engine.ts'
-import { isNumberTaken } from './order-outcomes.ts'
+import { confirmCancellation, isNumberTaken } from './order-outcomes.ts'
 
 type EventOf<Type extends StreamEvent['type']> = Extract<StreamEvent, { readonly type: Type }>
 
@@ -132,7 +133,7 @@ export function restingOrder({ isBuy, orderId, price, quantity }: RestingOrderVi
 }
 
 export function accountBody(marketId: string, subject: SubjectId, view: AccountView): AccountBody {
-  const { balances, group, isSuspended, next, numbers, orders, seq } = view
+  const { balances, group, hasClientSessions, isSuspended, next, numbers, orders, seq } = view
   return {
     marketId,
     subject,
@@ -140,6 +141,7 @@ export function accountBody(marketId: string, subject: SubjectId, view: AccountV
     suspended: isSuspended,
     seq,
     numbers,
+    ...(hasClientSessions && { hasClientSessions }),
     balances,
     orders: orders.map(ownOrder),
     ...(next === undefined ? {} : { next }),
@@ -180,20 +182,45 @@ export function searchCost(type: OrderRequest['type'] | 'open_session', reply: R
   return isSearch ? bidsPerSearch : 0
 }
 
-/** A batch of order requests for one market. */
-export type OrderBatch = Omit<ClientFrameOf<'batch_orders'>, 'id' | 'type'>
+/** A request as it would be sent alone. */
+export type TradingRequest = {
+  [Type in OrderRequest['type']]: Omit<ClientFrameOf<Type>, 'id' | 'ageMs'>
+}[OrderRequest['type']]
 
-/** Builds the commands of a batch, in order. `epoch` is as for `orderCommand`. */
-export function batchCommands(subject: SubjectId, batch: OrderBatch, epoch = 0): readonly Command[] {
-  const { bookId, requests, session } = batch
-  return requests.map((request) => orderCommand(subject, { bookId, session, ...request }, epoch))
+export const findMarket = (request: TradingRequest): string =>
+  request.type === 'cancel_orders' ? request.marketId : marketOf(request.bookId)
+
+type UnpackedBatch =
+  | { readonly ok: true; readonly marketId: string; readonly requests: readonly TradingRequest[] }
+  | { readonly ok: false; readonly fault: string }
+
+/** Gives each request of a batch its book and its session. A batch is one log entry, so it must stay in one market. */
+export function unpackBatch({
+  bookId: sharedBookId,
+  requests: given,
+  session,
+}: HttpBodyOf<'batchOrders'>): UnpackedBatch {
+  const requests: TradingRequest[] = []
+  for (const request of given) {
+    const bookId = request.bookId ?? sharedBookId
+    if (request.type === 'cancel_orders') requests.push({ ...request, session })
+    else if (bookId !== undefined) requests.push({ ...request, bookId, session })
+    else return { ok: false, fault: 'bookId is required, unless each request names its own book' }
+  }
+
+  const marketId =
+    sharedBookId === undefined ? findMarket(requests[0] as TradingRequest) : marketOf(sharedBookId)
+  return requests.every((request) => findMarket(request) === marketId)
+    ? { ok: true, marketId, requests }
+    : { ok: false, fault: 'requests must be for books of one market' }
 }
 
 export function batchAnswers(
   replies: readonly Reply[],
   outcomes: readonly (OrderOutcome | undefined)[] = [],
 ): BatchAnswers {
-  return replies.map((reply, at) => {
+  return replies.map((given, at) => {
+    const reply = confirmCancellation(given, outcomes[at])
     if (!reply.ok) return { code: reply.code }
     return isNumberTaken(outcomes[at])
       ? { code: 'duplicate_request_differs' }
@@ -219,12 +246,7 @@ export type OrderRequest = ClientFrameOf<'place_order' | 'replace_order' | 'canc
  * Builds the command for an order request. `epoch` is that of a cancel-on-disconnect session, and otherwise
  * 0.
  */
-export function orderCommand(
-  subject: SubjectId,
-  request: Omit<OrderRequest, 'id'> & Pick<OrderRequest, 'type'>,
-  epoch = 0,
-): Command {
-  const asked = request as OrderRequest
+export function orderCommand(subject: SubjectId, asked: TradingRequest, epoch = 0): Command {
   const { session } = asked
   if (asked.type === 'cancel_orders') {
     const { bookId, marketId, side, type, upTo } = asked

@@ -11,8 +11,9 @@ import { InvariantError } from '../../../lib/runtime/assert.ts'
 import { sleep } from '../../../lib/runtime/clock.ts'
 import type { OrderOutcome } from '../../../protocol/exchange/exchange-answers.ts'
 import type { AuctionId, GroupId, ServerId, SubjectId } from '../../../protocol/ids.ts'
-import type { ClientFrameOf } from '../../../protocol/socket/client-frames.ts'
-import { encodeServerFrame } from '../../../protocol/socket/encode.ts'
+import type { RejectionCode } from '../../../protocol/rejection-codes.ts'
+import type { ClientFrameOf, FrameId } from '../../../protocol/socket/client-frames.ts'
+import { type EncodedFrame, encodeServerFrame } from '../../../protocol/socket/encode.ts'
 import {
   type Cluster,
   ClusterError,
@@ -24,13 +25,21 @@ import { subjectOf } from '../auth/caller.ts'
 import type { ClientLimits } from '../auth/client-limits.ts'
 import {
   batchAnswers,
-  batchCommands,
-  marketOf,
+  findMarket,
   type OrderRequest,
   orderCommand,
   searchCost,
+  type TradingRequest,
+  unpackBatch,
 } from '../frames/exchange-frames.ts'
-import { findRetryRefusal, isRetry, noRecord, readOutcomes } from '../frames/order-outcomes.ts'
+import {
+  confirmCancellation,
+  type Decided,
+  findRetryRefusal,
+  listRetries,
+  noRecord,
+  readOutcomes,
+} from '../frames/order-outcomes.ts'
 import { faultMessage, faultOf } from '../http/answers.ts'
 import type { Answer, Asked, CommandContext, Commands } from './commands.ts'
 import { refuse, refuseByFault } from './refuse.ts'
@@ -73,18 +82,16 @@ export class Orders {
   /** Proposes a batch in one log entry, so that all or none of it is logged, even if the socket closes. */
   askTogether(session: SocketSession, subject: SubjectId, frame: BatchFrame): void {
     const { cluster } = this.#context
-    const { bookId, requests, session: ofSession } = frame
-    const marketId = marketOf(bookId)
-    if (requests.some((request) => marketOf(request.bookId ?? bookId) !== marketId)) {
-      refuse(session, frame.id, {
-        code: 'field_invalid',
-        message: 'requests must be for books of one market',
-      })
+    const unpacked = unpackBatch(frame)
+    if (!unpacked.ok) {
+      refuse(session, frame.id, { code: 'field_invalid', message: unpacked.fault })
       return
     }
 
+    const { marketId, requests } = unpacked
     const groupId = this.#groupOf(marketId)
-    const commands = batchCommands(subject, frame, session.tradingEpochs.get(keyOf(marketId, ofSession)))
+    const epoch = session.tradingEpochs.get(keyOf(marketId, frame.session))
+    const commands = requests.map((request) => orderCommand(subject, request, epoch))
     const outcomes = new Map<number, Reply | ClusterErrorCode>()
     for (const [at, command] of commands.entries()) {
       const added = cluster.add(groupId, command, commands.length - 1 - at)
@@ -93,6 +100,7 @@ export class Orders {
         if (outcomes.size === requests.length)
           this.#answerBatch(
             asked,
+            requests,
             commands.map((_, place) => outcomes.get(place) as Reply | ClusterErrorCode),
           )
       })
@@ -163,39 +171,19 @@ export class Orders {
     this.#charge(session, frame, outcome)
     metrics.orders.add(1, { outcome: outcome.ok ? 'accepted' : outcome.code })
     metrics.orderSeconds.observe((clock.monotonicMs() - sinceMs) / 1000)
-    if (!outcome.ok) session.send(encodeServerFrame({ type: 'order_rejected', replyTo, code: outcome.code }))
-    else if (outcome.type === 'orders_cancelled')
-      session.send(encodeServerFrame({ type: 'orders_cancelled', replyTo, count: outcome.count }))
-    else if ((outcome.type === 'order' || outcome.type === 'order_known') && 'number' in frame) {
-      const { bookId, number, session: ofSession } = frame
-      const { left, orderId } = outcome
-      const placed = {
-        type: 'order_placed',
-        replyTo,
-        bookId,
-        session: ofSession,
-        number,
-        orderId,
-        left,
-      } as const
-      if (outcome.type === 'order') session.send(encodeServerFrame(placed))
-      else
-        this.#sendWithOutcomes(session, frame, [outcome], ([first = { status: 'unknown' }]) => {
-          const code = findRetryRefusal(orderId, first)
-          if (code === undefined) return encodeServerFrame({ ...placed, repeated: true, outcome: first })
-          return code === 'outcome_unknown'
-            ? encodeServerFrame({ type: 'error', replyTo, code, message: noRecord, final: true })
-            : encodeServerFrame({ type: 'order_rejected', replyTo, code })
-        })
-    } else throw new InvariantError(`${outcome.type} is no reply to an order`)
+    const isResent = frame.type === 'cancel_order' && Boolean(frame.ageMs)
+    this.#sendWithOutcomes(session, frame, { requests: [frame], replies: [outcome], isResent }, ([found]) =>
+      encodeAnswer(frame, confirmCancellation(outcome, found), found),
+    )
   }
 
   #answerBatch(
     { frame, session, sinceMs }: Asked<BatchFrame>,
+    requests: readonly TradingRequest[],
     outcomes: readonly (Reply | ClusterErrorCode)[],
   ): void {
     const { clock, metrics } = this.#context
-    const { bookId, id: replyTo, requests, session: ofSession } = frame
+    const { bookId, id: replyTo, session: ofSession } = frame
     const seconds = (clock.monotonicMs() - sinceMs) / 1000
     const replies: Reply[] = []
     let fault: Parameters<typeof faultOf>[0] | undefined
@@ -206,35 +194,39 @@ export class Orders {
         continue
       }
       replies.push(outcome)
-      this.#charge(session, requests[at] as BatchFrame['requests'][number], outcome)
+      this.#charge(session, requests[at] as TradingRequest, outcome)
       metrics.orders.add(1, { outcome: outcome.ok ? 'accepted' : outcome.code })
       metrics.orderSeconds.observe(seconds)
     }
     if (fault !== undefined) refuse(session, replyTo, { code: faultOf(fault), message: faultMessage(fault) })
     else {
-      this.#sendWithOutcomes(session, frame, replies, (found) => {
-        const answers = [...batchAnswers(replies, found)]
-        return encodeServerFrame({ type: 'orders_batched', replyTo, bookId, session: ofSession, answers })
-      })
+      this.#sendWithOutcomes(
+        session,
+        frame,
+        { requests, replies, isResent: Boolean(frame.ageMs) },
+        (found) => {
+          const answers = [...batchAnswers(replies, found)]
+          return encodeServerFrame({ type: 'orders_batched', replyTo, bookId, session: ofSession, answers })
+        },
+      )
     }
   }
 
   /** Sends the response immediately, or after a read if the frame holds a retry. */
   #sendWithOutcomes(
     session: SocketSession,
-    frame: BatchFrame | Extract<OrderRequest, { readonly number: number }>,
-    replies: readonly Reply[],
-    encode: (outcomes: readonly (OrderOutcome | undefined)[]) => ReturnType<typeof encodeServerFrame>,
+    frame: OrderRequest | BatchFrame,
+    decided: Decided,
+    encode: (outcomes: readonly (OrderOutcome | undefined)[]) => EncodedFrame,
   ): void {
     const { identity } = session
-    if (identity === undefined || !replies.some(isRetry)) {
+    if (identity === undefined || listRetries(decided).length === 0) {
       session.send(encode([]))
       return
     }
 
     const cluster = { read: this.#context.readOf(session) }
-    const asked = 'requests' in frame ? frame : { ...frame, requests: [frame] }
-    readOutcomes(cluster, subjectOf(identity), asked, replies)
+    readOutcomes(cluster, subjectOf(identity), decided)
       .then((outcomes) => session.send(encode(outcomes)))
       .catch((error: unknown) => refuseByFault(this.#context, session, frame, error))
   }
@@ -266,7 +258,29 @@ export class Orders {
   }
 }
 
-const findMarket = (frame: OrderRequest): string =>
-  'marketId' in frame ? frame.marketId : marketOf(frame.bookId)
+/** Builds the response to a single request. `outcome` is that of its first attempt, if it is a retry. */
+function encodeAnswer(frame: OrderRequest, reply: Reply, outcome: OrderOutcome | undefined): EncodedFrame {
+  const replyTo = frame.id
+  if (!reply.ok) return encodeRefusal(replyTo, reply.code)
+  if (reply.type === 'orders_cancelled')
+    return encodeServerFrame({ type: 'orders_cancelled', replyTo, count: reply.count })
+  if ((reply.type !== 'order' && reply.type !== 'order_known') || !('number' in frame))
+    throw new InvariantError(`${reply.type} is no reply to an order`)
+
+  const { bookId, number, session } = frame
+  const { left, orderId } = reply
+  const placed = { type: 'order_placed', replyTo, bookId, session, number, orderId, left } as const
+  if (reply.type === 'order') return encodeServerFrame(placed)
+
+  const code = findRetryRefusal(orderId, outcome)
+  if (code !== undefined) return encodeRefusal(replyTo, code)
+  return encodeServerFrame({ ...placed, repeated: true, outcome: outcome ?? { status: 'unknown' } })
+}
+
+function encodeRefusal(replyTo: FrameId, code: RejectionCode): EncodedFrame {
+  return code === 'outcome_unknown'
+    ? encodeServerFrame({ type: 'error', replyTo, code, message: noRecord, final: true })
+    : encodeServerFrame({ type: 'order_rejected', replyTo, code })
+}
 
 const keyOf = (marketId: string, session: number): string => `${marketId} ${session}`

@@ -126,4 +126,6 @@ export const featureNumbers = {
   waiting_book: 57,
   /** Revoking a buyer's tokens also pauses their webhooks, until each is saved again. */
   paused_webhooks: 58,
+  /** FIX, the trading page and the command line each have a trading session of their own, above those of programs. */
+  client_sessions: 59,
 } as const satisfies Readonly<Record<string, number>>

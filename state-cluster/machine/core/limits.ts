@@ -397,7 +397,7 @@ export const limits: Limits = {
   booksMax: 1_000,
   assetsPerMarketMax: 256,
   accountsMax: 1_000_000,
-  sessionsPerAccountMax: 16,
+  sessionsPerAccountMax: 19,
   ordersPerAccountMax: 10_000,
   ordersMax: 2_000_000,
   meetingsPerCommandMax: 10_000,

@@ -31,7 +31,7 @@ class ClientError(Exception):
 
     `code` is `unreachable`, `outcome_unknown`, `closed`, `too_many_pending`, `unexpected_answer`, or the server's
     code for a refused frame. After `outcome_unknown`, retry with the same `request_id`. A write over HTTP may have
-    taken effect after any of these, so retry it with the same `key`.
+    taken effect after any of these, so retry it with the same `key`. An order that fails with `not_placed` was never sent.
     """
 
     def __init__(self, code: str, message: str, *, request_id: str | None = None) -> None:

@@ -4907,6 +4907,7 @@ AccountBody = TypedDict("AccountBody", {
     "suspended": "bool",
     "seq": "int",
     "numbers": "list[int]",
+    "hasClientSessions": "NotRequired[Literal[True]]",
     "balances": "list[_AccountBody_balances]",
     "orders": "list[_AccountBody_orders]",
     "next": "NotRequired[int]",
@@ -4980,14 +4981,15 @@ OrdersCancelled = TypedDict("OrdersCancelled", {
 
 CancelOrdersRequest = TypedDict("CancelOrdersRequest", {
     "marketId": "str",
-    "session": "NotRequired[int]",
     "upTo": "int",
     "bookId": "NotRequired[str]",
     "side": "NotRequired[Literal['buy', 'sell']]",
+    "session": "NotRequired[int]",
 })
 
 _BatchOrdersRequest_requests1 = TypedDict("_BatchOrdersRequest_requests1", {
     "type": "Literal['place_order']",
+    "bookId": "NotRequired[str]",
     "number": "int",
     "side": "Literal['buy', 'sell']",
     "quantity": "int",
@@ -5001,6 +5003,7 @@ _BatchOrdersRequest_requests1 = TypedDict("_BatchOrdersRequest_requests1", {
 
 _BatchOrdersRequest_requests2 = TypedDict("_BatchOrdersRequest_requests2", {
     "type": "Literal['replace_order']",
+    "bookId": "NotRequired[str]",
     "number": "int",
     "order": "int",
     "price": "int",
@@ -5009,21 +5012,39 @@ _BatchOrdersRequest_requests2 = TypedDict("_BatchOrdersRequest_requests2", {
 
 _BatchOrdersRequest_requests3 = TypedDict("_BatchOrdersRequest_requests3", {
     "type": "Literal['cancel_order']",
+    "bookId": "NotRequired[str]",
     "number": "int",
 })
 
+_BatchOrdersRequest_requests4 = TypedDict("_BatchOrdersRequest_requests4", {
+    "type": "Literal['cancel_orders']",
+    "marketId": "str",
+    "upTo": "int",
+    "bookId": "NotRequired[str]",
+    "side": "NotRequired[Literal['buy', 'sell']]",
+})
+
 BatchOrdersRequest = TypedDict("BatchOrdersRequest", {
-    "bookId": "str",
+    "bookId": "NotRequired[str]",
     "session": "NotRequired[int]",
-    "requests": "list[_BatchOrdersRequest_requests1 | _BatchOrdersRequest_requests2 | _BatchOrdersRequest_requests3]",
+    "requests": "list[_BatchOrdersRequest_requests1 | _BatchOrdersRequest_requests2 | _BatchOrdersRequest_requests3 | _BatchOrdersRequest_requests4]",
+    "withProblems": "NotRequired[bool]",
 })
 
 _BatchBody_answers3 = TypedDict("_BatchBody_answers3", {
     "code": "Literal['bid_too_low', 'bid_too_high', 'auction_not_open', 'auction_closed', 'auction_not_found', 'own_auction', 'bid_binding', 'quantity_invalid', 'no_bid', 'already_leading', 'buy_now_gone', 'amount_invalid', 'not_a_bidder', 'duplicate_request_differs', 'limit_exceeded', 'not_the_seller', 'not_paused', 'terms_invalid', 'auction_exists', 'stale_epoch', 'state_changed', 'terms_locked', 'reason_required', 'sale_not_found', 'sale_exists', 'sale_not_over', 'not_admitted', 'paddle_taken', 'bidder_blocked', 'consignor_exists', 'related_account', 'deposit_short', 'over_limit', 'not_a_lot', 'commitment_needed', 'no_commitments', 'reveal_early', 'reveal_late', 'reveal_mismatch', 'no_last_bid', 'sale_moved_on', 'paddle_needed', 'reserve_not_met', 'room_only', 'multiplier_mismatch', 'would_lower', 'invoice_not_found', 'balance_changed', 'over_balance', 'reference_used', 'market_not_found', 'book_not_found', 'account_not_found', 'asset_not_found', 'order_not_found', 'exists_already', 'account_suspended', 'book_not_open', 'price_invalid', 'price_outside_band', 'would_take', 'not_filled', 'funds_insufficient', 'set_aside', 'outcome_unknown']",
 })
 
+_BatchBody_problems = TypedDict("_BatchBody_problems", {
+    "type": "str",
+    "title": "str",
+    "status": "int",
+    "code": "Literal['bid_too_low', 'bid_too_high', 'auction_not_open', 'auction_closed', 'auction_not_found', 'own_auction', 'bid_binding', 'quantity_invalid', 'no_bid', 'already_leading', 'buy_now_gone', 'amount_invalid', 'not_a_bidder', 'duplicate_request_differs', 'limit_exceeded', 'not_the_seller', 'not_paused', 'terms_invalid', 'auction_exists', 'stale_epoch', 'state_changed', 'terms_locked', 'reason_required', 'sale_not_found', 'sale_exists', 'sale_not_over', 'not_admitted', 'paddle_taken', 'bidder_blocked', 'consignor_exists', 'related_account', 'deposit_short', 'over_limit', 'not_a_lot', 'commitment_needed', 'no_commitments', 'reveal_early', 'reveal_late', 'reveal_mismatch', 'no_last_bid', 'sale_moved_on', 'paddle_needed', 'reserve_not_met', 'room_only', 'multiplier_mismatch', 'would_lower', 'invoice_not_found', 'balance_changed', 'over_balance', 'reference_used', 'market_not_found', 'book_not_found', 'account_not_found', 'asset_not_found', 'order_not_found', 'exists_already', 'account_suspended', 'book_not_open', 'price_invalid', 'price_outside_band', 'would_take', 'not_filled', 'funds_insufficient', 'set_aside', 'outcome_unknown']",
+})
+
 BatchBody = TypedDict("BatchBody", {
     "answers": "list[OrderPlaced | OrdersCancelled | _BatchBody_answers3]",
+    "problems": "NotRequired[list[_BatchBody_problems]]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 

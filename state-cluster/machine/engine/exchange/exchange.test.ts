@@ -5,6 +5,7 @@ import { entryVersion } from '../../apply.ts'
 import { decodeEntry, encodeEntry } from '../../commands.ts'
 import type { Command, Rejected, Reply, StreamEvent } from '../../core/domain.ts'
 import { decodeHistory, encodeHistory, keyOfEvent } from '../../core/events.ts'
+import { featureNumbers } from '../../core/feature-numbers.ts'
 import { type Limits, limits } from '../../core/limits.ts'
 import { streamCodes, streamKindOf } from '../../core/streams.ts'
 import { reads } from '../../reads.ts'
@@ -198,8 +199,17 @@ describe('the exchange', () => {
     expect(floor.events).toMatchObject([{ type: 'order_refused', number: 8, code: 'funds_insufficient' }])
     floor.move('more', 'ann', 'USD', 10_000_000)
     expect(floor.ok(poor), 'a late copy of a refused order').toMatchObject({ type: 'order_known', left: 0 })
+    expect(floor.no({ ...order, session: 19 })).toBe('terms_invalid')
+    expect(floor.ok({ ...order, session: 18 }), 'another session').toMatchObject({ type: 'order' })
+  })
+
+  it('ORDER9: an account has no session above 15 before `client_sessions`', () => {
+    const floor = new Floor()
+    const { group } = floor.group.state
+    group.features = group.features.filter((feature) => feature !== featureNumbers.client_sessions)
+    const order = floor.order('ann', true, 1, 100)
     expect(floor.no({ ...order, session: 16 })).toBe('terms_invalid')
-    expect(floor.ok({ ...order, session: 15 }), 'another session').toMatchObject({ type: 'order' })
+    expect(floor.ok({ ...order, session: 15 })).toMatchObject({ type: 'order' })
   })
 
   it('FUNDS4, ORDER5: a refusal changes no row, where the account has neither the asset nor the session', () => {

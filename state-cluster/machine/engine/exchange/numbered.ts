@@ -12,7 +12,7 @@ import type { ApplyContext, RejectionCode, Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
 import type { Book } from './book.ts'
 import type { Account } from './order.ts'
-import { isOpen } from './sessions.ts'
+import { isOpen, isSessionNumber } from './sessions.ts'
 
 interface Numbered {
   readonly subject: SubjectId
@@ -31,9 +31,9 @@ export function useNumber(
   account: Account,
   command: Numbered,
 ): Reply | undefined {
-  const { changes, exchange, limits } = state
+  const { changes, exchange } = state
   const { epoch = 0, number, session } = command
-  if (session >= limits.sessionsPerAccountMax || number === 0) return refuse('terms_invalid')
+  if (!isSessionNumber(state, session) || number === 0) return refuse('terms_invalid')
   if (number <= (account.ordersOf(session)?.last ?? 0)) {
     const order = exchange.orders.find(account, session, command.order ?? number)
     const isThere = order !== undefined && order.book === book

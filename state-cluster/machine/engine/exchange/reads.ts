@@ -8,6 +8,7 @@
  */
 
 import {
+  added,
   type Codec,
   count,
   flag,
@@ -92,6 +93,8 @@ const accountView = message('view of an account', {
   orders: list(ownOrder),
   /** The `after` value for the next page, which is an order id. Absent on the last page. */
   next: optional(count),
+  /** Whether the feature `client_sessions` is on in the market's group. */
+  hasClientSessions: added(flag),
 })
 export type AccountView = ValueOf<typeof accountView>
 
@@ -215,7 +218,8 @@ const account = readOfGroup({
     })
     const last = own.at(-1)
     const next = later.length === own.length || last === undefined ? {} : { next: last.orderId }
-    return { group, isSuspended, seq, numbers, balances, orders: own, ...next }
+    const hasClientSessions = state.group.has('client_sessions')
+    return { group, isSuspended, seq, numbers, balances, orders: own, hasClientSessions, ...next }
   },
 })
 

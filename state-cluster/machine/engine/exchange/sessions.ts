@@ -13,18 +13,23 @@ import type { ApplyContext, DomainState, Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
 import { endOrders } from './cancel-orders.ts'
 import type { EndSession, OpenSession } from './commands.ts'
+import { earlierSessionsMax } from './earlier-sessions.ts'
 import type { Account, Order } from './order.ts'
 import { gatewayOf, Session } from './session.ts'
 
+export function isSessionNumber({ group, limits }: DomainState, number: number): boolean {
+  return number < (group.has('client_sessions') ? limits.sessionsPerAccountMax : earlierSessionsMax)
+}
+
 export function openSession(context: ApplyContext, command: OpenSession): Reply {
   const { state } = context
-  const { changes, exchange, house, limits } = state
+  const { changes, exchange, house } = state
   const { gateway, marketId, session: number, subject } = command
   const market = exchange.markets.get(marketId)
   if (market === undefined) return refuse('market_not_found')
   const account = market.accounts.get(subject)
   if (account === undefined) return refuse('account_not_found')
-  if (number >= limits.sessionsPerAccountMax) return refuse('terms_invalid')
+  if (!isSessionNumber(state, number)) return refuse('terms_invalid')
   if (gateway !== undefined && !isLive(state, gateway.serverId, gateway.epoch)) return refuse('stale_epoch')
   const session = exchange.sessions.find(account, number) ?? new Session(account, number)
   exchange.sessions.add(session)

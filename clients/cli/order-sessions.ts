@@ -1,0 +1,72 @@
+/** Chooses the trading session that a `martillo order` command acts in. Source: docs/internals/spec.md ORDER9. */
+import { clientSessions, findClientSession } from '../../protocol/exchange/client-sessions.ts'
+import type { AccountBody, OwnOrderBody } from '../../protocol/exchange/exchange-answers.ts'
+import { pageLimitMax, sessionsPerAccountMax } from '../../protocol/limits.ts'
+import { findMarket } from '../core/exchange/merged-requests.ts'
+import type { HouseHttp } from '../core/index.ts'
+import { usageFailure } from './failure.ts'
+import type { Io } from './io.ts'
+import { readInteger } from './values.ts'
+
+export interface SessionOption {
+  readonly session?: string
+}
+
+const readSession = (text: string): number => readInteger('--session', text, 0, sessionsPerAccountMax - 1)
+
+const clientNames: Readonly<Record<number, string>> = {
+  [clientSessions.fix]: 'FIX',
+  [clientSessions.page]: 'page',
+  [clientSessions.commandLine]: 'command line',
+}
+
+export const describeSession = (session: number): string =>
+  session in clientNames ? `${session} (${clientNames[session]})` : String(session)
+
+/** The session of new orders, and the next number in it. */
+export async function chooseSession(
+  http: HouseHttp,
+  bookId: string,
+  options: SessionOption,
+): Promise<{ readonly session: number; readonly nextNumber: number }> {
+  const given = options.session === undefined ? undefined : readSession(options.session)
+  const account = await http.account(findMarket({ bookId }), { limit: 1 })
+  const session = given ?? findClientSession('commandLine', account)
+  return { session, nextNumber: (account.numbers[session] ?? 0) + 1 }
+}
+
+/** Reads an account with all its open orders. */
+export async function readWholeAccount(http: HouseHttp, marketId: string): Promise<AccountBody> {
+  const { next: firstNext, ...account } = await http.account(marketId, { limit: pageLimitMax })
+  const orders = [...account.orders]
+  for (let after = firstNext; after !== undefined; ) {
+    const page = await http.account(marketId, { after, limit: pageLimitMax })
+    orders.push(...page.orders)
+    after = page.next
+  }
+  return { ...account, orders }
+}
+
+/** The session in which an order with this number rests. If none does, the server is left to refuse the cancellation. */
+export async function findSessionOfOrder(
+  http: HouseHttp,
+  { bookId, number }: Pick<OwnOrderBody, 'bookId' | 'number'>,
+  options: SessionOption,
+  io: Io,
+): Promise<number> {
+  if (options.session !== undefined) return readSession(options.session)
+
+  const account = await readWholeAccount(http, findMarket({ bookId }))
+  const matches = account.orders.filter((order) => order.bookId === bookId && order.number === number)
+  if (matches.length <= 1) return matches[0]?.session ?? findClientSession('commandLine', account)
+
+  const choices = matches.map(
+    ({ left, session, side }) => `  session ${describeSession(session)}: ${side} ${left}`,
+  )
+  const question = `Several orders have the number ${number}:\n${choices.join('\n')}`
+  const answer = await io.prompt?.(`${question}\nCancel the one in which session? `)
+  const chosen = matches.find(({ session }) => String(session) === answer?.trim())
+  if (chosen === undefined)
+    throw usageFailure(`${question}\nNothing was cancelled. Choose one with --session.`)
+  return chosen.session
+}

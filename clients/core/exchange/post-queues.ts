@@ -1,0 +1,273 @@
+/**
+ * Posts the requests of each trading session over HTTP, in the order of their calls. Concurrent requests would overtake each
+ * other, and a higher order number uses up a lower one.
+ *
+ *   waiting ──all that one batch can hold──▶ one request ──response──▶ the next request
+ *      └── an order, after `timeoutMs` or behind a request without a response ──▶ not_placed
+ *
+ * Invariant: a request is sent only together with all earlier ones that have not ended, or after them.
+ * Source: docs/internals/spec.md CLIENT26, CLIENT27, CLIENT80.
+ */
+import type { AccountBody, BatchBody } from '../../../protocol/exchange/exchange-answers.ts'
+import type { RequestId } from '../../../protocol/ids.ts'
+import { bodyBytesMax, ordersPerBatchMax } from '../../../protocol/limits.ts'
+import { ClientError, ProblemError } from '../errors.ts'
+import type { SendOptions } from '../http/http-requester.ts'
+import type { Clock } from '../ports.ts'
+import type { OrderRequest } from '../session-types.ts'
+import { buildBody, explainMissingBook, mergeBodies, pickResult } from './merged-posts.ts'
+import {
+  countMergeable,
+  findMarket,
+  findReach,
+  findTradingSession,
+  listEntries,
+  listShares,
+  placesOrders,
+  type Share,
+} from './merged-requests.ts'
+
+export interface OrderOptions extends SendOptions {
+  /** Gives the order its session's next number when its turn comes. Called for each number that it tries. */
+  readonly onNumbered?: (number: number) => void
+  /** Awaited if no response has arrived. The request then keeps its turn and is sent again, unless this rejects. */
+  readonly onSilence?: (() => Promise<void>) | undefined
+}
+
+export interface Post {
+  readonly path: string
+  readonly request: OrderRequest
+  readonly key: RequestId | undefined
+  readonly options: OrderOptions
+}
+
+export interface PostQueuesOptions {
+  readonly clock: Clock
+  /** How long an order may wait for its turn. */
+  readonly timeoutMs: number
+  readonly post: (
+    path: string,
+    body: object,
+    key: RequestId | undefined,
+    options: SendOptions,
+  ) => Promise<object>
+  readonly readAccount: (marketId: string) => Promise<AccountBody>
+}
+
+interface Call extends Post {
+  request: OrderRequest
+  /** Removes the call from its queue, and gives its caller a response or an error. */
+  readonly settle: (result: unknown) => void
+  needsNumber: boolean
+  numbersTried: number
+  isInFlight: boolean
+  isOverdue: boolean
+  /** When an attempt that may have taken effect was sent, by the monotonic clock. */
+  doubtedMs: number | undefined
+}
+
+interface Queue {
+  /** The calls that have not ended, oldest first. */
+  readonly calls: Set<Call>
+  /** It halves with each refusal, because a full server still takes a few commands of each trader. */
+  batchMax: number
+}
+
+/** The most numbers that one order tries. */
+const numbersMax = 10
+/** The refusals of a whole batch that a smaller one may escape: the server is full, or one request is malformed. */
+const isTooMuch = (error: unknown): boolean =>
+  error instanceof ProblemError && (error.code === 'overloaded' || error.problem.status === 400)
+
+export class PostQueues {
+  readonly #options: PostQueuesOptions
+  readonly #queues = new Map<string, Queue>()
+
+  constructor(options: PostQueuesOptions) {
+    this.#options = options
+  }
+
+  /** Rejects with the errors of `HouseHttp`. */
+  add(post: Post): Promise<object> {
+    const { clock, timeoutMs } = this.#options
+    const key = findTradingSession(post.request)
+    const running = this.#queues.get(key)
+    const queue = running ?? { calls: new Set(), batchMax: ordersPerBatchMax }
+
+    return new Promise((resolve, reject) => {
+      const call: Call = {
+        ...post,
+        settle(result) {
+          queue.calls.delete(call)
+          cancelTimeout()
+          if (result instanceof Error) reject(result)
+          else resolve(result as object)
+        },
+        needsNumber: post.options.onNumbered !== undefined,
+        numbersTried: 0,
+        isInFlight: false,
+        isOverdue: false,
+        doubtedMs: undefined,
+      }
+      const cancelTimeout = clock.setTimer(timeoutMs, () => {
+        call.isOverdue = true
+        dropOrder(call, `it has waited ${timeoutMs} ms for its turn`)
+      })
+
+      queue.calls.add(call)
+      if (running === undefined) void this.#run(key, queue)
+    })
+  }
+
+  async #run(key: string, queue: Queue): Promise<void> {
+    this.#queues.set(key, queue)
+    while (queue.calls.size > 0) {
+      const usedTo = listOldest(queue).some(({ needsNumber }) => needsNumber)
+        ? await this.#readUsedTo(queue)
+        : 0
+      if (usedTo === undefined) continue
+
+      const calls = takeTurn(queue, usedTo)
+      if (calls.length > 0) await this.#send(queue, calls)
+
+      for (const call of calls.filter((one) => queue.calls.has(one))) {
+        call.isInFlight = false
+        if (call.isOverdue && call.options.onSilence === undefined) dropOrder(call, 'its time ran out')
+      }
+    }
+    this.#queues.delete(key)
+  }
+
+  /** Returns the highest number that the session has used. If that fails, it ends the calls that need a number. */
+  async #readUsedTo(queue: Queue): Promise<number | undefined> {
+    const [{ request }] = queue.calls as Iterable<Call> as [Call]
+    try {
+      const { numbers } = await this.#options.readAccount(findMarket(request))
+      return numbers[request.session ?? 0] ?? 0
+    } catch (error) {
+      for (const call of queue.calls)
+        if (error instanceof ClientError) dropOrder(call, error.message)
+        else if (call.needsNumber) call.settle(error)
+      return undefined
+    }
+  }
+
+  /** Ends each call, or leaves it at the head of the queue for another attempt. */
+  async #send(queue: Queue, calls: readonly Call[]): Promise<void> {
+    let results: readonly unknown[]
+    try {
+      results = await this.#post(calls)
+      queue.batchMax = Math.min(ordersPerBatchMax, 2 * queue.batchMax)
+    } catch (error) {
+      if (calls.length > 1 && isTooMuch(error)) {
+        queue.batchMax = Math.ceil(calls.flatMap(({ request }) => listEntries(request)).length / 2)
+        return
+      }
+      if (error instanceof ClientError) {
+        for (const call of queue.calls) dropOrder(call, 'an earlier request got no response')
+        await Promise.all(calls.map((call) => awaitRetry(call, error)))
+        return
+      }
+      results = calls.map(({ request }) => explainMissingBook(error, request))
+    }
+
+    for (const [at, call] of calls.entries()) {
+      call.needsNumber = mayTakeNextNumber(call, results[at], calls.slice(at + 1))
+      if (call.needsNumber) call.doubtedMs = undefined
+      else call.settle(results[at])
+    }
+  }
+
+  /** Returns each call's response or error. Rejects if the request has failed as a whole. */
+  async #post(calls: readonly Call[]): Promise<readonly unknown[]> {
+    const { clock, post } = this.#options
+    const [{ key, options, path, request }] = calls as [Call]
+    const nowMs = clock.monotonicMs()
+    const isResent = (): boolean => calls.some(({ doubtedMs }) => doubtedMs !== undefined)
+    const firstMs = Math.min(...calls.map(({ doubtedMs = nowMs }) => doubtedMs))
+    const age = isResent() && { 'idempotency-age': String(Math.max(1, Math.ceil(nowMs - firstMs))) }
+    const shared: SendOptions = {
+      ...options,
+      headers: { ...options.headers, ...age },
+      onDoubt() {
+        for (const call of calls) {
+          call.doubtedMs ??= nowMs
+          call.options.onDoubt?.()
+        }
+      },
+    }
+    if (calls.length === 1) return [await post(path, buildBody(request), key, shared)]
+
+    const requests = calls.map((call) => call.request)
+    const body = await post('/orders/batch', mergeBodies(requests), undefined, {
+      ...shared,
+      reportsOverload: true,
+    })
+    const shares = listShares(requests)
+    return requests.map((one, at) => pickResult(body as BatchBody, shares[at] as Share, one, isResent()))
+  }
+}
+
+/** Rejects a call that waits, unless it only cancels. */
+function dropOrder({ doubtedMs, isInFlight, request, settle }: Call, why: string): void {
+  if (isInFlight || !placesOrders(request)) return
+  settle(
+    doubtedMs === undefined
+      ? new ClientError('not_placed', `the order was not placed: ${why}`)
+      : new ClientError('outcome_unknown', `the order may have been placed, and was not sent again: ${why}`),
+  )
+}
+
+/** Ends a call that got no response, unless its caller wants another attempt. */
+async function awaitRetry({ options: { onSilence }, settle }: Call, error: ClientError): Promise<void> {
+  try {
+    if (onSilence === undefined || error.code !== 'unreachable') throw error
+    await onSilence()
+  } catch (reason) {
+    settle(reason instanceof Error ? reason : error)
+  }
+}
+
+/** The oldest calls that could share a request. One with options for its own request goes alone. */
+function listOldest({ batchMax, calls }: Queue): readonly Call[] {
+  const oldest: Call[] = []
+  for (const call of calls) {
+    const { headers, isAnonymous, reportsLimit } = call.options
+    if (headers || isAnonymous || reportsLimit) return oldest.length > 0 ? oldest : [call]
+    if (oldest.push(call) === batchMax) break
+  }
+  return oldest
+}
+
+/** Chooses the calls of the next request, and numbers those that need it, starting after `usedTo`. */
+function takeTurn(queue: Queue, usedTo: number): readonly Call[] {
+  const oldest = listOldest(queue)
+  let highest = usedTo
+  const requests = oldest.map(({ needsNumber, request }) => {
+    const numbered = needsNumber ? { ...request, number: highest + 1 } : request
+    const orders = listEntries(numbered).filter(
+      ({ type }) => type !== 'cancel_order' && type !== 'cancel_orders',
+    )
+    highest = Math.max(highest, ...orders.map(findReach).filter(Number.isSafeInteger))
+    return numbered
+  })
+
+  const calls = oldest.slice(0, countMergeable(requests, queue.batchMax, bodyBytesMax))
+  for (const [at, call] of calls.entries()) {
+    call.request = requests[at] as OrderRequest
+    call.isInFlight = true
+    if (call.needsNumber && 'number' in call.request) {
+      call.numbersTried += 1
+      call.options.onNumbered?.(call.request.number)
+    }
+    call.needsNumber = false
+  }
+  return calls
+}
+
+/** Another client of the trader has used the order's number. It may try the next, unless a later call has cancelled everything. */
+function mayTakeNextNumber({ numbersTried }: Call, result: unknown, later: readonly Call[]): boolean {
+  const isTaken = result instanceof ProblemError && result.code === 'duplicate_request_differs'
+  if (!isTaken || numbersTried === 0 || numbersTried === numbersMax) return false
+  return !later.some(({ request }) => listEntries(request).some(({ type }) => type === 'cancel_orders'))
+}

@@ -1,0 +1,2 @@
+/** The sessions of an account before the feature `client_sessions`. */
+export const earlierSessionsMax = 16
