@@ -7,7 +7,15 @@ import { builtMain, removeFolder, root, temporaryFolder } from '../tests/support
 import { keptReleases, type Release, releasesFolder, unpackRelease } from '../tests/support/releases.ts'
 
 const cacheFolder = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'martillo', 'releases')
-const usedSources = ['clients/core', 'clients/web', 'protocol', 'lib', 'state-cluster', 'tsconfig.json']
+const usedSources = [
+  'clients/core',
+  'clients/python',
+  'clients/web',
+  'protocol',
+  'lib',
+  'state-cluster',
+  'tsconfig.json',
+]
 
 export interface Build {
   readonly version: string
