@@ -225,6 +225,7 @@ export const houseOperations = {
     permission: 'staff.manage',
     audit: byCommand(outsideSales, plain),
     body: 'revokeTokens',
+    appliesToAllWithout: ['subject', 'outsideSubject'],
     status: 200,
     answer: tokensRevoked,
     refusals: decided,

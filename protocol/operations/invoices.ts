@@ -28,6 +28,7 @@ const issuing = {
   method: 'POST',
   allow: staff,
   body: 'issueInvoices',
+  appliesToAllWithout: ['bidderId'],
   status: 201,
   answer: invoicesIssuedBody,
 } as const
@@ -147,6 +148,7 @@ export const invoiceOperations = {
       amounts: 'deposits-due',
     }),
     body: 'refundDeposits',
+    appliesToAllWithout: ['bidderId'],
     personFields: ['bidderId'],
     status: 204,
     refusals: [...decided, ...inSale, 'balance_changed'],
@@ -264,6 +266,7 @@ export const invoiceOperations = {
     permission: 'collection.record',
     audit: byDispatcher('Changed what is collected', ofOwner),
     body: 'recordCollection',
+    appliesToAllWithout: ['purchaseIds'],
     status: 200,
     answer: invoiceBody,
     refusals: [...onInvoice, 'state_changed'],

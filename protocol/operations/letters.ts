@@ -73,6 +73,7 @@ export const letterOperations = {
     summary:
       'Queues a letter for everyone who has not had it, which is final. A reminder first issues missing invoices',
     body: 'sendLetters',
+    appliesToAllWithout: ['recipientId'],
     answer: lettersQueued,
     audit: byDispatcher('Sent letters', plain),
   },

@@ -95,6 +95,8 @@ interface Definition {
   readonly body?: HttpBodyName
   /** The fields of the body, and the parameters of the path, in which staff name a person. The rules and the handler get the id that a merge has kept. */
   readonly personFields?: readonly string[]
+  /** Without any of these fields, the write applies to everybody or everything. An unknown field is then refused, as it may be one of them. */
+  readonly appliesToAllWithout?: readonly string[]
   /** Instead of `body`: the request is a file of one of these media types, of at most `uploadBytesMax`. */
   readonly upload?: readonly string[]
   /** The media types of a response that is not JSON. */

@@ -83,6 +83,16 @@ export interface Route {
   handle(call: Call<URLSearchParams>, body: Content): Outcome
 }
 
+function refuseMisspeltScope(
+  { appliesToAllWithout: scope }: Operation,
+  body: object,
+  unknownFields: readonly string[],
+): HttpAnswer | undefined {
+  if (scope === undefined || scope.some((field) => field in body)) return undefined
+  const detail = `${unknownFields.join(', ')} is not a field, and without ${scope.join(' or ')} this would apply to all: correct it, or leave it out`
+  return problemAnswer('field_invalid', { detail })
+}
+
 /** `handle` gets the checked query and body. */
 export function routeOf(
   id: OperationId,
@@ -102,6 +112,9 @@ export function routeOf(
       const read = readHttpBody(body, text)
       if (!read.ok) return problemAnswer(read.code, { detail: read.message })
       const { ignoredFields } = read
+      const doubt = ignoredFields && refuseMisspeltScope(operation, read.body, ignoredFields)
+      if (doubt !== undefined) return doubt
+
       const outcome = handle(checked, read.body)
       if (ignoredFields === undefined) return outcome
       return Promise.resolve(outcome).then((answer) => withIgnoredFields(answer, ignoredFields))

@@ -39,3 +39,17 @@ test("an auction is in the house's currency, unless it names another", async () 
   expect((await must('/auctions', seller, terms)).body['currency']).toBe('EUR')
   expect((await must('/auctions', seller, { ...terms, currency: 'JPY' })).body['currency']).toBe('JPY')
 })
+
+test('WIRE6 a misspelt field does not widen a write to everybody', async () => {
+  const sale = `/sales/${(await must('/sales', seller, { title: 'Clocks' })).body['id']}`
+  const token = house.operatorToken
+  for (const [path, body] of [
+    ['/tokens/revoke', { userId: 'ann' }],
+    [`${sale}/invoices`, { buyerId: 'ann' }],
+  ] as const)
+    expect((await house.ask(path, { token, body })).body['detail']).toContain('would apply to all')
+  await must(`${sale}/paddle`, ann, {})
+
+  const named = await must('/tokens/revoke', token, { subject: 'zoe', note: 'left' })
+  expect(named.body['ignoredFields']).toEqual(['note'])
+})
