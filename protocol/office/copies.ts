@@ -64,7 +64,9 @@ export const copyBodies = {
         { error: 'must be {place?, description?, collection?, showsCollection?}' },
       )
       .exactOptional()
-      .describe('The terms in which the copy differs. `null` leaves a term out'),
+      .describe(
+        'The terms in which the copy differs. `null` leaves a term out. Only a practice sale keeps `collection`',
+      ),
     ...lotChanges.shape,
   }),
   /** PUT /sales/:id/hidden */

@@ -1,5 +1,6 @@
 /** Works out the terms of a copied sale and of its lots. Every term that is not named here is copied as it is. */
 
+import { omit } from 'es-toolkit'
 import { digitsOf } from '../../../../protocol/money.ts'
 import type { LotChanges } from '../../../../protocol/office/copies.ts'
 import { shiftLocalTime } from '../../../../protocol/values/local-time.ts'
@@ -36,7 +37,9 @@ const rehearsalMs = 3_600_000
 /** Times keep their distances from each other on the clocks of `zone`. Those that would lie in the past are left for the organiser to enter. */
 export function copySaleTerms(from: SaleTerms, wishes: CopyWishes, nowMs: number, zone: string): SaleTerms {
   const { closesAt, opensAt, practice, title } = wishes
-  const { requiresCard, sections, ...same } = patchSale(from, wishes.replace ?? {})
+  // The place and hours of collection name the old sale's dates, which the next winners must not be told.
+  const undated = practice ? from : omit(from, ['collection'])
+  const { requiresCard, sections, ...same } = patchSale(undated, wishes.replace ?? {})
   const measureShift = (name: keyof Times, toMs: number | undefined): Shift | undefined => {
     const times = [from, ...(sections ?? [])].flatMap((part) => part[name] ?? [])
     if (toMs === undefined || times.length === 0) return undefined

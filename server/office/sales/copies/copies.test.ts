@@ -341,10 +341,14 @@ test('SECOND1: the donor is credited with both purchases, and exports and import
   })
 })
 
-test('COPY7 a copy keeps its texts, unless the request replaces them', async () => {
+test('COPY7 a copy keeps its texts except where to collect, unless the request replaces them', async () => {
   const texts = { place: 'Hill Farm', description: 'Tools', collection: '4 January' }
   const id = await openSale(texts, 1)
-  expect(await house.call(seller, 'copySale', { id, body: { title: 'Next' } })).toMatchObject(texts)
+  const plain = await house.call(seller, 'copySale', { id, body: { title: 'Next' } })
+  expect(plain).toMatchObject({ place: 'Hill Farm', description: 'Tools' })
+  expect(plain).not.toHaveProperty('collection')
+  const practice = await house.call(seller, 'copySale', { id, body: { title: 'Trial', practice: true } })
+  expect(practice).toMatchObject(texts)
 
   const replace = { place: null, collection: '11 January', showsCollection: true }
   const next = await house.call(seller, 'copySale', { id, body: { title: 'Next', replace } })
