@@ -5,6 +5,7 @@ import type { PaddleBody, PurchaseBody } from '../../protocol/sales/sale-answers
 import { type HouseHttp, ProblemError } from '../core/index.ts'
 import { indexWinners } from '../spreadsheets/catalogue/export-lots.ts'
 import { formatAmount } from './amounts.ts'
+import { usageFailure } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
 import { outputTable, type TableOutputOptions, withTableOutput } from './table-output.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
@@ -105,14 +106,25 @@ function purchasesText(purchases: readonly PurchaseBody[], currency: string): st
   )
 }
 
-async function listPaddles(target: Target, saleId: SaleId, io: Io): Promise<void> {
-  const http = target.http(await target.requireManagingToken())
+async function readPaddles(http: HouseHttp, saleId: SaleId): Promise<PaddleBody[]> {
   const paddles: PaddleBody[] = []
   for (let after: number | undefined = 0; after !== undefined; ) {
     const page = await http.paddles(saleId, { after, limit: 1_000 })
     paddles.push(...page.paddles)
     after = page.next
   }
+  return paddles
+}
+
+/** A change of a limit or a number must not also let in somebody whom staff have shut out. */
+export async function requireNotBarred(http: HouseHttp, saleId: SaleId, bidderId: string): Promise<void> {
+  const status = (await readPaddles(http, saleId)).find((one) => one.bidderId === bidderId)?.status
+  if (status === 'blocked' || status === 'refused')
+    throw usageFailure(`${bidderId} is ${status}: add --status ${status} to keep that, or --status approved`)
+}
+
+async function listPaddles(target: Target, saleId: SaleId, io: Io): Promise<void> {
+  const paddles = await readPaddles(target.http(await target.requireManagingToken()), saleId)
   if (target.isJson) for (const one of paddles) printJson(io, one)
   else if (paddles.length === 0) printLine(io, 'no paddles yet')
   else {

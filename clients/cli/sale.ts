@@ -21,7 +21,7 @@ import { registerLotVerbs, registerWrittenBids } from './lot.ts'
 import { registerResaleVerbs } from './resale.ts'
 import { registerCatalogues } from './sale-catalogue.ts'
 import { registerSaleEdits } from './sale-edit.ts'
-import { registerSalePeopleVerbs } from './sale-people.ts'
+import { registerSalePeopleVerbs, requireNotBarred } from './sale-people.ts'
 import { lotsOf, print, readSale } from './sale-shared.ts'
 import { readSaleTerms, type SaleOptions, withSaleOptions } from './sale-terms.ts'
 import { readSaleTimes, scheduleFacts } from './sale-times.ts'
@@ -36,7 +36,7 @@ interface CreateOptions extends TargetOptions, SaleOptions {
 }
 
 interface AdmitOptions extends TargetOptions {
-  readonly status: string
+  readonly status?: string
   readonly number?: string
   readonly limit?: string
   readonly reason?: string
@@ -202,7 +202,7 @@ function registerPaddles(sale: Command, io: Io): void {
     sale
       .command('admit <id> <bidder>')
       .description('approve, suspend or set a limit for a bidder in a sale')
-      .option('--status <status>', paddleStatuses.join(', '), 'approved')
+      .option('--status <status>', `${paddleStatuses.join(', ')}; default: approved`)
       .option('--limit <amount>', 'the most that the bidder may owe')
       .option(
         '--number <number>',
@@ -211,13 +211,16 @@ function registerPaddles(sale: Command, io: Io): void {
       .option('--reason <text>', 'reason, recorded in the audit log'),
   ).action(async (id: string, bidder: string, options: AdmitOptions) => {
     const target = new Target(options, io)
-    const status = paddleStatuses.find((one) => one === options.status)
+    const status = paddleStatuses.find((one) => one === (options.status ?? 'approved'))
     if (status === undefined)
       throw usageFailure(`not a status: ${options.status} (${paddleStatuses.join(', ')})`)
     const http = target.http(await target.requireManagingToken())
     const saleId = readSaleId(id)
     const { currency } = await http.sale(saleId)
     const { limit, number, reason } = options
+    if (options.status === undefined && (limit ?? number) !== undefined)
+      await requireNotBarred(http, saleId, bidder)
+
     const decision = {
       bidderId: bidder as SubjectId,
       status,
