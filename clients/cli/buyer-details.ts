@@ -52,6 +52,7 @@ export function describeBuyer(buyer: BuyerProfileBody): (readonly [string, strin
     interests: buyer.interests.join(', ') || 'none',
     'notices of interests': buyer.interestNotices && 'on',
     endpoint: buyer.endpoint,
+    'paused endpoint': buyer.pausedEndpoint,
   }
   return Object.entries(rows).flatMap(([label, text]) =>
     text === undefined ? [] : [[label, plain(text)] as const],

@@ -22,7 +22,7 @@ import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { signInLink } from './sign-in-link.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
-import { facts, momentText } from './text.ts'
+import { facts, momentText, plain } from './text.ts'
 import { readDuration } from './values.ts'
 
 /** For options that may be given several times. */
@@ -138,8 +138,12 @@ async function revokeTokens(target: Target, options: RevokeOptions, io: Io): Pro
     ...(outside === undefined ? {} : { outsideSubject: outside }),
   }
   const revoked = await target.http(token).revokeTokens(wanted)
-  if (target.isJson) printJson(io, revoked)
-  else printLine(io, `revoked the tokens of ${revoked.subject ?? 'everybody'}`)
+  if (target.isJson) return printJson(io, revoked)
+
+  printLine(io, `revoked the tokens of ${revoked.subject ?? 'everybody'}`)
+  if (revoked.siteWebhooks === undefined) return
+  printLine(io, "the site's webhooks go on, and an operator's token can add one. Check that these are yours:")
+  for (const { id, url } of revoked.siteWebhooks) printLine(io, `  ${id}  ${plain(url)}`)
 }
 
 async function addBuyer(target: Target, options: AddOptions, io: Io): Promise<void> {

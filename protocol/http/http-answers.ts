@@ -15,6 +15,7 @@ import { organisationSettings } from '../office/organisation.ts'
 import { roles, serverFrames, streamEvent } from '../socket/server-frames.ts'
 import { count, increments, instantMs, list, siteUserId, subjectId } from '../values/fields.ts'
 import { forEver } from './http-bodies.ts'
+import { webhooksToCheck } from './webhooks-to-check.ts'
 
 /** `next` of a page: give it as `after` to get the next one; absent at the end. */
 export const nextPage = z
@@ -68,6 +69,7 @@ export type EndpointsBody = z.infer<typeof endpointsBody>
 export const tokensRevoked = z.strictObject({
   subject: subjectId.exactOptional().describe('Absent if the revocation applies to all subjects'),
   revoked: z.literal(true),
+  siteWebhooks: webhooksToCheck,
 })
 export type TokensRevokedBody = z.infer<typeof tokensRevoked>
 

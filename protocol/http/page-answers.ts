@@ -73,6 +73,10 @@ export const buyerProfile = z.strictObject({
   name: z.string(),
   interests: list(z.string()),
   endpoint: z.string().exactOptional(),
+  pausedEndpoint: z
+    .string()
+    .exactOptional()
+    .describe('The webhook that a revocation paused. Register with it again to resume it'),
   ...contactDetails,
   matches: buyerMatches,
 })

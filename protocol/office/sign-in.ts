@@ -1,5 +1,7 @@
 /** Request and response bodies for e-mail sign-in, sign-in links and staff. */
+
 import { z } from 'zod'
+import { webhooksToCheck } from '../http/webhooks-to-check.ts'
 import { nameLengthMax } from '../limits.ts'
 import { email } from '../values/contact-fields.ts'
 import { count, instantMs, line, list, saleId, subjectId } from '../values/fields.ts'
@@ -127,5 +129,6 @@ export const staffSetUp = z.strictObject({
   guestsWithAddress: list(named).describe(
     'Other people to whom they gave their own e-mail address. A removal deletes that address, and signs those people out',
   ),
+  siteWebhooks: webhooksToCheck,
 })
 export type StaffSetUpBody = z.infer<typeof staffSetUp>

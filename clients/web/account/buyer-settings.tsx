@@ -107,9 +107,14 @@ function explainMissingMail({ emailStatus }: BuyerProfileBody, reach: ReachBody 
 
 export function NotificationsPanel({ buyer, methods }: SettingsProps): JSX.Element {
   const app = useApp()
-  const { endpoint, id, mailOptOut, name } = buyer
+  const { endpoint, id, mailOptOut, name, pausedEndpoint } = buyer
   const reach = useOwnReach()
   const interests = useSignal(buyer.interests.join(', '))
+
+  async function resumeWebhook(): Promise<void> {
+    if (pausedEndpoint === undefined) return
+    await app.http.registerBuyer({ name, interests: [...buyer.interests], endpoint: pausedEndpoint })
+  }
 
   async function switchMail(): Promise<void> {
     await app.http.changeBuyer(id, { mailOptOut: !mailOptOut })
@@ -151,7 +156,7 @@ export function NotificationsPanel({ buyer, methods }: SettingsProps): JSX.Eleme
       {buyer.interests.length > 0 && <MatchAlerts buyer={buyer} />}
       <details class="details">
         <summary>{t`Webhooks`}</summary>
-        <Webhooks buyerId={id} first={endpoint} />
+        <Webhooks buyerId={id} first={endpoint} paused={pausedEndpoint} onResume={resumeWebhook} />
       </details>
     </section>
   )

@@ -23,4 +23,5 @@ export const spanish: Readonly<Record<string, string>> = {
   'This invitation no longer works. Please ask a member of staff.':
     'Esta invitación ya no funciona. Consulta al personal.',
   'Bidders who get e-mail alerts are told.': 'Se avisa a los postores que reciben avisos por correo.',
+  'Paused when access was revoked: {0}': 'En pausa desde que se revocó el acceso: {0}',
 }

@@ -22,9 +22,13 @@ interface WebhooksProps {
   readonly buyerId: SubjectId
   /** The webhook that the buyer registered with. */
   readonly first: string | undefined
+  /** That webhook, if a revocation has paused it. */
+  readonly paused: string | undefined
+  /** Only the buyer can register it again. */
+  readonly onResume?: () => Promise<unknown>
 }
 
-export function Webhooks({ buyerId, first }: WebhooksProps): JSX.Element {
+export function Webhooks({ buyerId, first, onResume, paused }: WebhooksProps): JSX.Element {
   const { http } = useApp()
   const list = useLive((http) => http.endpoints(buyerId), [buyerId])
   const address = useSignal('')
@@ -35,15 +39,15 @@ export function Webhooks({ buyerId, first }: WebhooksProps): JSX.Element {
     secret.value = made.secret
     return t`Saved.`
   }
-  function showButtons({ id, kinds, paused, url }: EndpointBody): JSX.Element {
+  function showButtons({ id, kinds, paused: isPaused, url }: EndpointBody): JSX.Element {
     const button = { class: 'button button-small', about: url }
-    const toggle = () => http.setEndpoint(buyerId, id, { url, kinds: [...kinds], paused: !paused })
+    const toggle = () => http.setEndpoint(buyerId, id, { url, kinds: [...kinds], paused: !isPaused })
     async function rotate(): Promise<void> {
       secret.value = (await http.rotateEndpoint(buyerId, id)).secret
     }
     return (
       <div class="actions">
-        <ActionButton {...button} label={paused ? t`Resume` : t`Pause`} onPress={toggle} />
+        <ActionButton {...button} label={isPaused ? t`Resume` : t`Pause`} onPress={toggle} />
         <ActionButton {...button} label={t`New secret`} onPress={rotate} />
         <ActionButton {...button} label={t`Remove`} onPress={() => http.removeEndpoint(buyerId, id)} />
       </div>
@@ -52,6 +56,14 @@ export function Webhooks({ buyerId, first }: WebhooksProps): JSX.Element {
   return (
     <div class="stack">
       {first !== undefined && <p class="hint">{t`Registered with ${first}`}</p>}
+      {paused !== undefined && (
+        <div class="actions">
+          <p class="hint office-contact">{t`Paused when access was revoked: ${paused}`}</p>
+          {onResume && (
+            <ActionButton class="button button-small" label={t`Resume`} about={paused} onPress={onResume} />
+          )}
+        </div>
+      )}
       <Loaded from={list}>
         {({ endpoints }) => (
           <Table

@@ -45,6 +45,8 @@ export const spanish: Readonly<Record<string, string>> = {
     'También se cierra la sesión de los invitados que usaron sus códigos QR: {0} como máximo.',
   'Staff who used a link from them must sign in again: {0}.':
     'Quienes usaron un enlace suyo tendrán que volver a entrar: {0}.',
+  'The site’s webhooks go on. Check that these are yours: {0}':
+    'Los webhooks del sitio siguen activos. Comprueba que son tuyos: {0}',
   'The tokens that they issued stop working: {0}.': 'Los tokens que emitió dejan de funcionar: {0}.',
   'These guests were given their e-mail address, which is deleted: {0}.':
     'A estos invitados les puso su propio correo, que se borra: {0}.',

@@ -3,6 +3,7 @@
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { TokenIssuedBody, TokensRevokedBody } from '../../../protocol/http/http-answers.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
+import type { SubjectId } from '../../../protocol/ids.ts'
 import { decodeUserId, encodeUserId, isEncodedUserId } from '../../../protocol/user-ids.ts'
 import type { Cluster } from '../../../state-cluster/engine.ts'
 import type { Identity, Tokens } from '../auth/auth.ts'
@@ -25,7 +26,13 @@ import {
   toSponsor,
 } from './revoked.ts'
 
+export type ListWebhooksToCheck = (
+  cluster: Cluster,
+  subject: SubjectId | undefined,
+) => Promise<NonNullable<TokensRevokedBody['siteWebhooks']>>
+
 interface TokenContext {
+  readonly listWebhooksToCheck?: ListWebhooksToCheck | undefined
   readonly clock: Clock
   readonly cluster: Cluster
   readonly config: ServerConfig
@@ -137,7 +144,7 @@ async function endOtherSessions(
 
 /** Responds once this server refuses the tokens. Other servers follow within a second. */
 async function revokeTokens(
-  { cluster, revoked, tokens }: TokenContext,
+  { cluster, listWebhooksToCheck, revoked, tokens }: TokenContext,
   call: Call,
   body: HttpBodyOf<'revokeTokens'>,
 ): Promise<HttpAnswer> {
@@ -163,6 +170,12 @@ async function revokeTokens(
     }
   }
   await revoked()
-  const answer: TokensRevokedBody = { ...(subject !== undefined && { subject }), revoked: true }
+
+  const siteWebhooks = (await listWebhooksToCheck?.(cluster, subject)) ?? []
+  const answer: TokensRevokedBody = {
+    ...(subject !== undefined && { subject }),
+    revoked: true,
+    ...(siteWebhooks.length > 0 && { siteWebhooks }),
+  }
   return jsonAnswer(200, answer)
 }

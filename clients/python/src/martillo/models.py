@@ -3394,6 +3394,7 @@ BuyerProfile = TypedDict("BuyerProfile", {
     "name": "str",
     "interests": "list[str]",
     "endpoint": "NotRequired[str]",
+    "pausedEndpoint": "NotRequired[str]",
     "email": "NotRequired[str]",
     "emailStatus": "NotRequired[Literal['unverified', 'vouched', 'verified']]",
     "phone": "NotRequired[str]",
@@ -3989,12 +3990,18 @@ _StaffSetUp_staff = TypedDict("_StaffSetUp_staff", {
     "name": "str",
 })
 
+_StaffSetUp_siteWebhooks = TypedDict("_StaffSetUp_siteWebhooks", {
+    "id": "str",
+    "url": "str",
+})
+
 StaffSetUp = TypedDict("StaffSetUp", {
     "sales": "list[_StaffSetUp_sales]",
     "staff": "list[_StaffSetUp_staff]",
     "tokens": "list[str]",
     "guestLinks": "int",
     "guestsWithAddress": "list[_StaffSetUp_staff]",
+    "siteWebhooks": "NotRequired[list[_StaffSetUp_siteWebhooks]]",
 })
 
 _ListSaleStaffResponse_staff = TypedDict("_ListSaleStaffResponse_staff", {
@@ -5137,6 +5144,7 @@ RevokeTokensRequest = TypedDict("RevokeTokensRequest", {
 TokensRevoked = TypedDict("TokensRevoked", {
     "subject": "NotRequired[str]",
     "revoked": "Literal[True]",
+    "siteWebhooks": "NotRequired[list[_StaffSetUp_siteWebhooks]]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 

@@ -1,4 +1,5 @@
 /** The operator's panels for who may take part: sign-in links, revocations and blocked bidders. */
+
 import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { isId, type SubjectId } from '../../../../protocol/ids.ts'
@@ -19,6 +20,7 @@ import { ActPreview } from '../../staff/act-preview.tsx'
 import { Panel } from '../../staff/parts.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
 import { Table } from '../../staff/table.tsx'
+import { askToCheckWebhooks } from './webhooks-to-check.ts'
 
 const roles = [
   ['seller', t`Seller or clerk`],
@@ -77,8 +79,9 @@ export function RevokePanel(): JSX.Element {
   async function revoke(): Promise<string | undefined> {
     const subject = readAccount(account)
     if (!(await app.ask(t`Revoke all links and tokens of ${subject}?`, t`Revoke`))) return undefined
-    await app.http.revokeTokens({ subject })
-    return t`${subject} is signed out everywhere.`
+    const { siteWebhooks } = await app.http.revokeTokens({ subject })
+    const done = t`${subject} is signed out everywhere.`
+    return siteWebhooks === undefined ? done : `${done} ${askToCheckWebhooks(siteWebhooks)}`
   }
   return (
     <Panel title={t`Revoke access`}>

@@ -34,7 +34,7 @@ export function WebhooksPanel(): JSX.Element {
           <h3>
             <PersonLink id={buyer.id}>{buyer.name}</PersonLink>
           </h3>
-          <Webhooks buyerId={buyer.id} first={buyer.endpoint} />
+          <Webhooks buyerId={buyer.id} first={buyer.endpoint} paused={buyer.pausedEndpoint} />
         </div>
       )}
     </Panel>

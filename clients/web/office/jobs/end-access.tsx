@@ -1,4 +1,5 @@
 /** The two ways to end the access of a member of staff: signing them out, and removing them. */
+
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import type { StaffSetUpBody } from '../../../../protocol/office/sign-in.ts'
@@ -10,6 +11,7 @@ import { ActionButton, Form } from '../../base/ui/form.tsx'
 import { Loaded } from '../../base/ui/load.tsx'
 import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 import { tGuests } from '../../staff/house-words.ts'
+import { askToCheckWebhooks } from '../house/webhooks-to-check.ts'
 
 interface Member {
   readonly id: string
@@ -29,7 +31,14 @@ export function SignOutButton({ id, name, saleId }: Member & { readonly saleId?:
   )
 }
 
-function describeSetUp({ guestLinks, guestsWithAddress, sales, staff, tokens }: StaffSetUpBody): string[] {
+function describeSetUp({
+  guestLinks,
+  guestsWithAddress,
+  sales,
+  siteWebhooks,
+  staff,
+  tokens,
+}: StaffSetUpBody): string[] {
   const names = (people: readonly Member[]): string => people.map(({ name }) => name).join(', ')
   const lines = [
     guestLinks > 0 && tGuests`Guests who used their QR codes are signed out too: ${guestLinks} at most.`,
@@ -37,6 +46,7 @@ function describeSetUp({ guestLinks, guestsWithAddress, sales, staff, tokens }: 
     tokens.length > 0 && t`The tokens that they issued stop working: ${tokens.join(', ')}.`,
     guestsWithAddress.length > 0 &&
       tGuests`These guests were given their e-mail address, which is deleted: ${names(guestsWithAddress)}.`,
+    siteWebhooks !== undefined && askToCheckWebhooks(siteWebhooks),
     sales.length > 0 && t`The sales that they worked on stay: ${sales.map(({ title }) => title).join(', ')}.`,
   ]
   return lines.filter((line) => line !== false)

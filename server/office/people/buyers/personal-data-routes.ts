@@ -92,7 +92,7 @@ async function exportBuyer(
   const offers = isReady ? await readOffersTo(cluster, owner, nowMs) : []
   const { invoices = [], pledges = [] } = isReady ? await readBillsOf(call, owner) : {}
   const warnings = await readWarnings(cluster, id, isOwn)
-  const { endpoint, endpoints = [], interests = [] } = buyer ?? {}
+  const { endpoint, endpoints = [], interests = [], pausedEndpoint } = buyer ?? {}
   const answer: BuyerExportBody = {
     id,
     ...(person && (await describePerson(sources, person))),
@@ -104,7 +104,7 @@ async function exportBuyer(
       },
     }),
     interests,
-    webhooks: [endpoint ?? [], endpoints.map(({ url }) => url)].flat(),
+    webhooks: [endpoint ?? pausedEndpoint ?? [], endpoints.map(({ url }) => url)].flat(),
     endpoints: endpoints.map((one) => endpointBody(one)),
     watching,
     paddles: paddles.map(({ paddle, sale }) => ({

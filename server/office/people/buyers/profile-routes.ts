@@ -51,9 +51,13 @@ async function showBuyer(call: Call, withMatches = false): Promise<HttpAnswer> {
   const buyerId = idOf(call)
   const buyer = isId(buyerId) ? await call.cluster.read(reads.buyer, { buyerId }) : undefined
   if (buyer === undefined) return noSuchBuyer()
-  const { endpoint, id, interests, name } = buyer
+  const { endpoint, id, interests, name, pausedEndpoint } = buyer
   const seesOwn = findRelation(call) !== 'seller'
-  const own = seesOwn && { interests, ...(endpoint !== undefined && { endpoint }) }
+  const own = seesOwn && {
+    interests,
+    ...(endpoint !== undefined && { endpoint }),
+    ...(pausedEndpoint !== undefined && { pausedEndpoint }),
+  }
   const matches = seesOwn && withMatches && (await readMatches(call.cluster, id))
   const contact = describeContact(await call.cluster.read(reads.person, { buyerId }))
   return jsonAnswer(200, {

@@ -3,6 +3,7 @@
  *
  * Source: docs/internals/spec.md SIGNIN6, SIGNIN8.
  */
+
 import { uniq } from 'es-toolkit'
 import { readPages } from '../../../../lib/runtime/read-pages.ts'
 import { isId, type SubjectId } from '../../../../protocol/ids.ts'
@@ -19,6 +20,7 @@ import { placesFrom } from '../../../engine/streams/stream-pages.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { readSales } from '../../billing/consignor-scope.ts'
 import { describeSeller } from '../../directory/account-use.ts'
+import { listWebhooksToCheck } from '../../directory/webhooks-to-check.ts'
 
 export interface StaffAccessContext {
   /** Applies the latest revocations to this server. */
@@ -97,6 +99,7 @@ async function describeSetUp(call: Call, member: Member): Promise<StaffSetUpBody
       acts.flatMap(({ act, object = member.id }) => (act === name && object !== member.id ? [object] : [])),
     )
   const linked = listObjects('add_sign_in_link')
+  const siteWebhooks = member.role === 'operator' ? await listWebhooksToCheck(cluster, member.id) : []
   const asMember = describeSeller(member.id)
   const guests = await findReadableGuests(cluster, member, async () => acts)
   return {
@@ -109,6 +112,7 @@ async function describeSetUp(call: Call, member: Member): Promise<StaffSetUpBody
     tokens: listObjects('issue_token'),
     guestLinks: linked.filter((id) => !id.startsWith(invitedPrefix)).length,
     guestsWithAddress: guests.map(({ id, name }) => ({ id, name })),
+    ...(siteWebhooks.length > 0 && { siteWebhooks }),
   }
 }
 

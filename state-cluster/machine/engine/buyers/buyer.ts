@@ -75,6 +75,7 @@ const row = record('buyer', {
   addressAliases: added(list(text())),
   isAddressRefused: added(mark),
   warnings: added(list(warningCodec)),
+  pausedEndpoint: added(text()),
 })
 
 export class Buyer extends Stored {
@@ -82,6 +83,8 @@ export class Buyer extends Stored {
   name: string
   interests: readonly string[]
   endpoint: string | undefined
+  /** The address that `endpoint` had until a revocation. It receives nothing, and goes when the buyer registers a webhook. */
+  pausedEndpoint: string | undefined = undefined
   /** Additional webhooks, sorted by id. Undefined if there are none. */
   endpoints: readonly Endpoint[] | undefined = undefined
   /** The two halves of the key of the latest registration request (register-buyer.ts). */

@@ -141,6 +141,7 @@ export class Buyers {
     buyer.name = name
     buyer.interests = interests
     buyer.endpoint = endpoint
+    if (endpoint !== undefined) buyer.pausedEndpoint = undefined
     for (const tag of interests) this.tags.addBuyer(tag, buyer.id)
     this.interests.update(buyer)
     this.idle.delete(buyer.idleKey)
@@ -164,7 +165,20 @@ export class Buyers {
 
   removeWebhooks(buyer: Buyer, atMs: number): void {
     this.replace(buyer, { name: buyer.name, interests: buyer.interests, endpoint: undefined }, atMs)
+    buyer.pausedEndpoint = undefined
     this.setEndpoints(buyer, [])
+  }
+
+  /** Stops every webhook of a buyer, and keeps its address so that the buyer can save it again. */
+  pauseWebhooks(id: SubjectId): void {
+    const buyer = this.getPresent(id)
+    if (buyer === undefined) return
+    buyer.pausedEndpoint = buyer.endpoint ?? buyer.pausedEndpoint
+    buyer.endpoint = undefined
+    this.setEndpoints(
+      buyer,
+      (buyer.endpoints ?? []).map((one) => ({ ...one, isPaused: true })),
+    )
   }
 
   /** Removes the push subscriptions of a person's sessions that have ended. By default, all have. */
@@ -387,6 +401,7 @@ export class Buyers {
       sentTexts: undefined,
       interestNotices: undefined,
       warnings: undefined,
+      pausedEndpoint: undefined,
     })
     this.interests.delete(buyer.id)
     if (!buyer.isIdle) {

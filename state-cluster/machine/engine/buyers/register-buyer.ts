@@ -17,6 +17,7 @@ import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
 import { requested, resent } from '../../core/requested.ts'
+import { isLateAfterRevocation } from '../house/revoke-tokens.ts'
 import type { Buyer } from './buyer.ts'
 import { ownToken, type RegisterBuyer } from './commands.ts'
 import { contactChange, hasContactChange, isValidContact } from './contact.ts'
@@ -93,6 +94,7 @@ export const registerBuyerCommand = declareCommand('register_buyer', 32, {
     if (known !== undefined && !isItself) return refuse('duplicate_request_differs')
     if (known?.merged !== undefined || known?.hasEndedToken(command.tokenIssuedAtMs) === true)
       return refuse('state_changed')
+    if (isLateAfterRevocation(context.state, buyerId, command.tokenIssuedAtMs)) return refuse('state_changed')
     const displaced = displacedBy(context, command, known)
     if (displaced === undefined) return refuse('limit_exceeded')
     const server = servers.getOrAdd(command.serverId, atMs)

@@ -11,6 +11,7 @@ import { added, count, flag, id, list, text } from '../../../../lib/wire/codec.t
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { declareCommand } from '../../core/command.ts'
 import { refuse } from '../../core/refuse.ts'
+import { isLateAfterRevocation } from '../house/revoke-tokens.ts'
 import { ownToken } from './commands.ts'
 import { type Endpoint, pushedLotsMax, pushedWordCodec } from './endpoint.ts'
 import { wayCodec } from './sign-ins.ts'
@@ -45,6 +46,7 @@ const setEndpointCommand = declareCommand('set_endpoint', 35, {
     if (buyer === undefined || !idShape.test(id) || !areKinds || !isUrl || formerForMs > formerForMsMax)
       return refuse('terms_invalid')
     if (buyer.hasEndedToken(command.tokenIssuedAtMs)) return refuse('state_changed')
+    if (isLateAfterRevocation(state, buyer.id, command.tokenIssuedAtMs)) return refuse('state_changed')
     const all = buyer.endpoints ?? []
     const known = all.find((one) => one.id === id)
     if (known === undefined && all.length >= state.limits.endpointsMax) return refuse('limit_exceeded')

@@ -16,19 +16,21 @@ export const buyerViewCodec = message('buyer', {
   interests: list(text()),
   endpoint: optional(text()),
   endpoints: added(list(endpointCodec)),
+  pausedEndpoint: added(text()),
 })
 export type BuyerView = ValueOf<typeof buyerViewCodec>
 
 export function buyerView(state: DomainState, id: SubjectId): BuyerView | undefined {
   const buyer = state.buyers.getPresent(id)
   if (buyer === undefined) return undefined
-  const { endpoint, endpoints, interests, name } = buyer
+  const { endpoint, endpoints, interests, name, pausedEndpoint } = buyer
   return {
     id: buyer.id,
     name,
     interests,
     ...(endpoint === undefined ? {} : { endpoint }),
     ...(endpoints === undefined ? {} : { endpoints }),
+    ...(pausedEndpoint === undefined ? {} : { pausedEndpoint }),
   }
 }
 

@@ -2,7 +2,8 @@
  * revoke_tokens: revokes the tokens that were issued up to a given time.
  *
  * Input: a subject (default: everybody), a time (default: now) and a kind. Replies: done · limit_exceeded (too many
- * subjects). Events: act_done. Servers read the revocations and enforce them.
+ * subjects). Events: act_done. Servers read the revocations and enforce them. Revoking one subject also pauses
+ * that buyer's webhooks, because a stolen token may have added them.
  *
  * This command never moves a revocation time back, or past the entry's timestamp.
  *
@@ -12,7 +13,7 @@
 import { added, count, id, optional, type ValueOf } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { declareCommand } from '../../core/command.ts'
-import type { ApplyContext } from '../../core/domain.ts'
+import type { ApplyContext, DomainState } from '../../core/domain.ts'
 import { keys } from '../../core/keys.ts'
 import { refuse } from '../../core/refuse.ts'
 import { publishOperatorAct, sender } from './acts.ts'
@@ -40,11 +41,26 @@ export const revokeTokensCommand = declareCommand('revoke_tokens', 18, {
     if (untilMs === undefined && group.has('right_phone'))
       for (const id of subject === undefined ? buyers.sorted().map((one) => one.id) : [subject])
         buyers.endPush(id)
+    if (kind === 'revocation' && subject !== undefined && group.has('paused_webhooks')) {
+      // A page cannot resume a push subscription, so that is removed instead.
+      buyers.endPush(subject)
+      buyers.pauseWebhooks(subject)
+    }
     const act = kind === 'revocation' ? type : 'end_sessions'
     publishOperatorAct(context, subject === undefined ? { act } : { act, object: subject }, by)
     return { ok: true, type: 'done' }
   },
 })
+
+/** Whether a request came with a revoked token, through a server that had not yet seen the revocation. */
+export function isLateAfterRevocation(
+  { group, house }: DomainState,
+  subject: SubjectId,
+  tokenIssuedAtMs: number | undefined,
+): boolean {
+  if (tokenIssuedAtMs === undefined || !group.has('paused_webhooks')) return false
+  return house.revoked.some(([one, untilMs]) => one === subject && tokenIssuedAtMs <= untilMs)
+}
 
 /** Returns false if there is no room for another subject. */
 function revoke({ atMs, state }: ApplyContext, subject: SubjectId | undefined, untilMs = atMs): boolean {
