@@ -234,7 +234,7 @@ const special: Readonly<Record<string, Describe>> = {
   changePhase: withBody({ phase: 'halted', reference: undefined }),
   planPhases: withBody({ plan: [] }),
   moveFunds: withBody({ id: 'one', asset: 'A', direction: 'deposit' }),
-  batchOrders: withBody({ requests: [{ type: 'cancel_order', number: 1 }] }),
+  batchOrders: withBody({ bookId: 'none:none', requests: [{ type: 'cancel_order', number: 1 }] }),
   issueToken: withBody({ roles: ['bidder'] }),
   revokeTokens: withBody({ subject: 'nobody' }),
   configureHouse: withBody({ organisationName: 'The club' }),
