@@ -1,10 +1,10 @@
 /**
- * Tells the operators that lots are waiting because no bidder reaches a server, while they can still fix the way. It also tells
- * them of lots that have closed without most of their bidders, while they can still undo that.
+ * Tells the operators that lots are waiting for lost bidders, while they can still fix the way or pause the sale. It also
+ * tells them of lots that have closed without most of their bidders, while they can still undo that.
  *
  * Source: docs/internals/spec.md FAIR24, FAIR25.
  */
-import { uniq } from 'es-toolkit'
+import { partition, uniq } from 'es-toolkit'
 import type { MailLanguage } from '../../lib/mail/layout.ts'
 import { longInterruptionMs } from '../../protocol/auctions/recovery.ts'
 import type { AuctionId, GroupId, SaleId } from '../../protocol/ids.ts'
@@ -26,6 +26,12 @@ const words = {
     held: (titles: string, hasMore: boolean) => `Held open: ${titles}${hasMore ? ', and others' : ''}.`,
     wait: (until: string) =>
       `Lots close as usual once a bidder arrives. From ${until}, timed lots that are due move to a later day. Dutch lots, practice lots and single items that were planned for less than a day close instead.`,
+    missingSubject: (first: string, hasMore: boolean) =>
+      `Most bidders cannot reach ${first}${hasMore ? ' and other auctions' : ''}`,
+    missing: (since: string) =>
+      `Bidders lost their connections on ${since}, and most of them are still missing. Check your proxy, your network and the site’s address.`,
+    pause: (until: string) =>
+      `Lots wait for them until ${until} at most, and then close as usual. If bidders cannot open the site, pause the bidding now.`,
     closedSubject: (title: string) => `Bidding on ${title} has closed while bidders were missing`,
     closed: (title: string, since: string) =>
       `Bidders lost their connections on ${since}. Most of them had not returned when bidding on ${title} began to close.`,
@@ -41,6 +47,12 @@ const words = {
     held: (titles: string, hasMore: boolean) => `En espera: ${titles}${hasMore ? ', entre otros' : ''}.`,
     wait: (until: string) =>
       `Los lotes cierran como siempre en cuanto llegue un postor. A partir del ${until}, los lotes cuya hora de cierre llegue pasan a otro día. Los de subasta holandesa, los de práctica y los artículos sueltos previstos para menos de un día cierran.`,
+    missingSubject: (first: string, hasMore: boolean) =>
+      `La mayoría de los postores no puede acceder a ${first}${hasMore ? ' ni a otras subastas' : ''}`,
+    missing: (since: string) =>
+      `Los postores perdieron la conexión el ${since}, y la mayoría aún no ha vuelto. Revisa el proxy, la red y la dirección del sitio.`,
+    pause: (until: string) =>
+      `Los lotes los esperan como mucho hasta el ${until}, y luego cierran como siempre. Si los postores no pueden abrir el sitio, pausa las pujas ahora.`,
     closedSubject: (title: string) => `Las pujas de ${title} han cerrado mientras faltaban postores`,
     closed: (title: string, since: string) =>
       `Los postores perdieron la conexión el ${since}. La mayoría no había vuelto cuando las pujas de ${title} empezaron a cerrar.`,
@@ -65,7 +77,13 @@ interface Site {
 type Reader = Pick<Cluster, 'read'>
 type Write = (language: MailLanguage) => AlarmText
 
-/** Has one problem for all that waits, and one for each loss that ended in a close. `views` are those of all groups. Rejects with `ClusterError`. */
+/** A sale or a single item that waits. With `limitMs`, a bidder has come, and it waits for most of the others. */
+type Waiting = NonNullable<OwnersView['unreachableSales' | 'unreachableItems']>[number]
+
+/**
+ * Has one problem for all that waits for a first bidder, one for all that waits for the others, and one for each loss that ended in
+ * a close. `views` are those of all groups. Rejects with `ClusterError`.
+ */
 export async function findUnreachableSales(
   cluster: Reader,
   views: readonly OwnersView[],
@@ -80,14 +98,15 @@ export async function findUnreachableSales(
   const site = { url: await readSiteUrl(), timeZone: settings.timeZone ?? 'UTC' }
   const alarms = new Map<string, Write>()
 
-  const found = await Promise.all([
-    ...sales.slice(0, namedMax).map(({ saleId }) => readSale(cluster, saleId)),
-    ...items.slice(0, namedMax).map(({ auctionId }) => readSaleOrItem(cluster, auctionId)),
-  ])
-  const [first, ...others] = found.filter((subject) => subject !== undefined)
-  if (first !== undefined) {
-    const sinceMs = Math.min(...[...sales, ...items].map((held) => held.sinceMs))
-    alarms.set(`unreachable ${sinceMs}`, (language) => writeHeld(language, site, [first, ...others], sinceMs))
+  for (const waiting of partition<Waiting>([...sales, ...items], ({ limitMs }) => limitMs === undefined)) {
+    const [first, ...others] = await readWaiting(cluster, waiting)
+    if (first === undefined) continue
+    const sinceMs = Math.min(...waiting.map((one) => one.sinceMs))
+    const limitsMs = waiting.flatMap(({ limitMs }) => limitMs ?? [])
+    const limitMs = limitsMs.length === 0 ? undefined : Math.min(...limitsMs)
+    alarms.set(`${limitMs === undefined ? 'unreachable' : 'missing'} ${sinceMs}`, (language) =>
+      writeHeld(language, site, [first, ...others], { sinceMs, limitMs }),
+    )
   }
 
   for (const { auctionId, lostAtMs } of closes) {
@@ -97,6 +116,17 @@ export async function findUnreachableSales(
   }
 
   return { present: [...alarms.keys()], writeAlarm: (name, language) => alarms.get(name)?.(language) }
+}
+
+async function readWaiting(cluster: Reader, waiting: readonly Waiting[]): Promise<Subject[]> {
+  const found = await Promise.all(
+    waiting
+      .slice(0, namedMax)
+      .map((one) =>
+        'saleId' in one ? readSale(cluster, one.saleId) : readSaleOrItem(cluster, one.auctionId),
+      ),
+  )
+  return found.filter((subject) => subject !== undefined)
 }
 
 async function readSale(cluster: Reader, saleId: SaleId): Promise<Subject | undefined> {
@@ -118,18 +148,22 @@ function writeHeld(
   language: MailLanguage,
   site: Site,
   held: readonly [Subject, ...Subject[]],
-  sinceMs: number,
+  { limitMs, sinceMs }: { readonly sinceMs: number; readonly limitMs: number | undefined },
 ): AlarmText {
   const own = words[language]
   const [first] = held
   const format = (atMs: number): string => formatTime(atMs, first.timeZone ?? site.timeZone, language)
-  const titles = uniq(held.slice(0, namedMax).map(({ title }) => own.quote(title)))
+  const titles = uniq(held.map(({ title }) => own.quote(title)))
+  const wording =
+    limitMs === undefined
+      ? { subject: own.subject, cause: own.loss, outlook: own.wait(format(sinceMs + longInterruptionMs)) }
+      : { subject: own.missingSubject, cause: own.missing, outlook: own.pause(format(limitMs)) }
   return {
-    subject: own.subject(own.quote(first.title), held.length > 1),
+    subject: wording.subject(own.quote(first.title), held.length > 1),
     blocks: [
-      own.loss(format(sinceMs)),
+      wording.cause(format(sinceMs)),
       own.held(titles.join(', '), held.length >= namedMax),
-      own.wait(format(sinceMs + longInterruptionMs)),
+      wording.outlook,
       { button: own.open, url: `${site.url}${held.length > 1 ? '/#/office' : first.path}` },
     ],
   }

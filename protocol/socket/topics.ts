@@ -35,8 +35,13 @@ export interface TopicValues {
   readonly unfinished: UnfinishedWorkBody
   readonly limits: ReachedLimitsBody
   readonly problems: string
-  /** Null unless lots stay open after a failure or an overload. While `waitsFor` or `awaitsVisitor` is present, `until` keeps moving. */
-  readonly recovery: { readonly until: number; readonly waitsFor?: WaitReason; readonly awaitsVisitor?: true }
+  /** Null unless lots stay open after a failure or an overload. While any optional field is present, `until` keeps moving. */
+  readonly recovery: {
+    readonly until: number
+    readonly waitsFor?: WaitReason
+    readonly awaitsVisitor?: true
+    readonly awaitsMissing?: true
+  }
 }
 
 export type TopicKind = keyof TopicValues

@@ -4,12 +4,13 @@
  * Registering is free, so only bidders count whose token is older than the trouble, and each of them only for a while. That
  * stops accounts that are made during a flood. It does not stop someone who registered many beforehand: while their valid bids
  * keep a server full, they look like a crowd, and delay every close by up to ten minutes (docs/operating/failures.md, "Floods").
- * Source: docs/internals/spec.md FAIR10, FAIR12, FAIR15, FAIR19.
+ * Source: docs/internals/spec.md FAIR10, FAIR12, FAIR15, FAIR16, FAIR19.
  */
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { WaitReason } from '../../protocol/auctions/recovery.ts'
 import { hashBidder, lostBiddersMin, movingBiddersMax, type SentAway } from '../../state-cluster/engine.ts'
-import { type Caller, isVisitor, sampleVisitors, Visitors } from './visitors.ts'
+import { type BidderSocket, listPolling, probeSockets } from './returned-bidders.ts'
+import { type Caller, isBidder, isLeaving, sampleBidders, Visitors } from './visitors.ts'
 
 /** The claims of a token that say whether lots wait for its owner. */
 export interface BidderClaims {
@@ -53,12 +54,11 @@ const moveMs = 5_000
 const recentMs = 20_000
 /** A program without a session sends no heartbeats, so its bidder counts for this long after any request. */
 const requestCountsMs = 300_000
-/** A machine that shuts down stops its proxy first. So visitors whose sockets broke this recently are lost with the server. */
+/** A machine that shuts down stops its proxy first. So bidders whose sockets broke this recently are lost with the server. */
 const droppedMs = 5_000
-/** The codes with which a client closes its socket on purpose. A stopping proxy sends 1001, or nothing. */
-const leavingCodes: readonly number[] = [1000, 1005]
 
-const isBidder = (person: BidderClaims | undefined): person is BidderClaims =>
+/** A busy or stopping server also delays the bids of staff, although their loss begins no hold. */
+const mayBid = (person: BidderClaims | undefined): person is BidderClaims =>
   person?.roles.includes('bidder') === true
 
 export class ServiceWatch {
@@ -67,7 +67,7 @@ export class ServiceWatch {
   readonly #startedMs: number
   readonly #visits = new Map<string, Visit>()
   readonly #polls = new Map<string, { readonly person: BidderClaims; readonly polledMs: number }>()
-  /** The latest visitors whose sockets broke, oldest first. */
+  /** The latest bidders whose sockets broke, oldest first. */
   readonly #drops = new Map<string, { readonly person: BidderClaims; readonly closedMs: number }>()
   readonly #heldUntilMs = { returning: Number.NEGATIVE_INFINITY, busy: Number.NEGATIVE_INFINITY }
   /** The bidders whose arrival, and whose wait, no longer count in the present recovery. */
@@ -76,11 +76,11 @@ export class ServiceWatch {
   /** `sinceMs` is epoch ms, like the date of a token. */
   #overload: { readonly sinceMs: number; lastMs: number; readonly refusals: Map<string, number> } | undefined
   #sentAway: SentAway | undefined
-  #visitorsAtDrain: readonly number[] | undefined
+  #biddersAtDrain: readonly number[] | undefined
   #requestedMs = Number.NEGATIVE_INFINITY
 
-  constructor(clock: Pick<Clock, 'monotonicMs' | 'nowMs'>, readStandings?: () => Promise<void>) {
-    this.visitors = new Visitors(clock, readStandings)
+  constructor(clock: Pick<Clock, 'monotonicMs' | 'nowMs'>) {
+    this.visitors = new Visitors(clock)
     this.#clock = clock
     this.#startedMs = clock.monotonicMs()
   }
@@ -100,24 +100,31 @@ export class ServiceWatch {
     return this.#sentAway
   }
 
-  /** The hashes of some visitors who would be lost with this server. `connected` are the owners of the open sockets. */
+  /** The hashes of some bidders who would be lost with this server. `connected` are the owners of the open sockets. */
   sampleConnected(connected: Iterable<Caller>): readonly number[] {
-    if (this.#visitorsAtDrain !== undefined) return this.#visitorsAtDrain
-    const present = sampleVisitors(this.#addPolling(connected))
-    const dropped = sampleVisitors(this.#listDropped(present.length))
+    if (this.#biddersAtDrain !== undefined) return this.#biddersAtDrain
+    const present = sampleBidders(this.#addPolling(connected))
+    const dropped = sampleBidders(this.#listDropped(present.length))
     return [...new Set([...present, ...dropped])].slice(0, lostBiddersMin)
   }
 
-  /** The visitors whose sockets have just broken, if they outnumber those who remain. Single phones drop out all the time. */
+  /** The bidders whose sockets have just broken, if they outnumber those who remain. Single phones drop out all the time. */
   #listDropped(presentCount: number): BidderClaims[] {
     const sinceMs = this.#clock.monotonicMs() - droppedMs
     const drops = [...this.#drops.values()].filter(({ closedMs }) => closedMs >= sinceMs)
     return drops.length > presentCount ? drops.map(({ person }) => person) : []
   }
 
+  /** Returns the hashes among `missing` whose bidders are connected now, and have been heard in the last `agoMs`. */
+  listReturned(sockets: Iterable<BidderSocket>, missing: readonly number[], agoMs: number): number[] {
+    const nowMs = this.#clock.monotonicMs()
+    const wanted = { hashes: new Set(missing), lostMs: nowMs - agoMs, nowMs }
+    return [...new Set([...probeSockets(sockets, wanted), ...listPolling(this.#polls.values(), wanted)])]
+  }
+
   /** Call when an admitted socket has closed. */
   noteClose(person: BidderClaims | undefined, code: number): void {
-    if (person === undefined || leavingCodes.includes(code) || !isVisitor(person)) return
+    if (person === undefined || isLeaving(code) || !isBidder(person)) return
     this.#drops.delete(person.subject)
     this.#drops.set(person.subject, { person, closedMs: this.#clock.monotonicMs() })
 
@@ -133,7 +140,7 @@ export class ServiceWatch {
   /** Call when a socket is admitted. `waitedMs` is the time that its token took to be verified. */
   noteSocket(person: BidderClaims | undefined, readProgress: () => SocketProgress, waitedMs = 0): void {
     this.visitors.noteArrival(person)
-    if (!isBidder(person)) return
+    if (!mayBid(person)) return
     // A person's further sockets wait behind each other, which is their own doing.
     const earlier = this.#visits.get(person.subject)
     if (earlier !== undefined && earlier.readProgress() !== 'closed') return
@@ -159,7 +166,7 @@ export class ServiceWatch {
    */
   noteRequest(person: BidderClaims): void {
     this.visitors.noteArrival(person)
-    if (isBidder(person)) this.#requestedMs = this.#clock.monotonicMs()
+    if (mayBid(person)) this.#requestedMs = this.#clock.monotonicMs()
   }
 
   /** Call when a bid that could have been accepted was refused because of other people's bids. */
@@ -168,7 +175,7 @@ export class ServiceWatch {
     this.#overload ??= { sinceMs: this.#clock.nowMs(), lastMs: nowMs, refusals: new Map() }
     this.#overload.lastMs = nowMs
     const { refusals, sinceMs } = this.#overload
-    if (!isBidder(person) || person.issuedAtMs > sinceMs) return
+    if (!mayBid(person) || person.issuedAtMs > sinceMs) return
 
     const count = refusals.get(person.subject) ?? 0
     if (count >= refusalsMax) return
@@ -178,9 +185,9 @@ export class ServiceWatch {
 
   /** Call before a drain is announced, with the owners of the open sockets. */
   noteDrain(connected: readonly (BidderClaims | undefined)[], graceMs: number): void {
-    this.#visitorsAtDrain = this.sampleConnected(connected)
-    const present = [...this.#addPolling(connected)].filter(isBidder)
-    const bidders = hashBidders([...present, ...this.#listDropped(sampleVisitors(present).length)])
+    this.#biddersAtDrain = this.sampleConnected(connected)
+    const present = [...this.#addPolling(connected)].filter(mayBid)
+    const bidders = hashBidders([...present, ...this.#listDropped(sampleBidders(present).length)])
     if (bidders.length > 0) this.#sentAway = { bidders, withinMs: graceMs + moveMs }
   }
 

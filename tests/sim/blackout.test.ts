@@ -10,7 +10,8 @@ test('LONG1 every lot closes in the end, after blackouts of minutes, hours and d
 }, 300_000)
 
 test.each([
-  [4, 'returns'],
+  [5, 'returns'],
+  [4, 'mostly stays away'],
   [1, 'stays away'],
   [2, 'goes home'],
 ])(

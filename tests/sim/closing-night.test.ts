@@ -73,8 +73,10 @@ describe('the timelines of the page', () => {
         night.dropBidders()
         await night.passUntil('12:00:40')
         night.request('A', ['bidder'])
+        await night.passUntil('12:00:50')
+        night.connectBidders()
       },
-      results: { 'sale:1': '12:01:10' },
+      results: { 'sale:1': '12:01:20' },
       toleranceMs: 1_200,
     }))
 })
@@ -131,7 +133,7 @@ describe('other situations', () => {
     }),
   )
 
-  test('FAIR21 after a loss 100 s before the close, staff do not end the hold, and one bidder does', () =>
+  test('FAIR21 after a loss 100 s before the close, staff do not end the hold, and the bidders do', () =>
     checkSituation({
       lots: { 'sale:1': '20:00:00' },
       bidders: 24,
@@ -141,21 +143,23 @@ describe('other situations', () => {
         await night.passUntil('20:01:00')
         night.request('A', ['operator'])
         await night.passUntil('20:03:10')
-        night.request('C', ['bidder'])
+        night.connectBidders()
       },
       results: { 'sale:1': '20:03:40' },
       toleranceMs: 1_200,
     }))
 
-  test('FAIR21 a bidder who stayed connected ends the hold, so a loss 100 s before the close moves nothing', () =>
+  test('FAIR16 a bidder who stayed connected ends the hold, and only the sale waits for the others', () =>
     checkSituation({
-      lots: { 'sale:1': '20:00:00' },
+      lots: { 'sale:1': '20:00:00', item: '20:00:10' },
       bidders: 24,
       async act(night) {
         await night.passUntil('19:58:20')
         night.dropAllBiddersButOne()
+        await night.passUntil('20:00:30')
       },
-      results: { 'sale:1': '20:00:00' },
+      results: { 'sale:1': '20:00:56', item: '20:00:10' },
+      toleranceMs: 1_500,
     }))
 
   test('FAIR17 a room that vanishes over two minutes before the close is not noticed', () =>
@@ -183,7 +187,7 @@ describe('other situations', () => {
       toleranceMs: 1_200,
     }))
 
-  test('FAIR17 a room that is still missing shortly before the close is reported again', () =>
+  test('FAIR16 lots close one recovery time after half of the lost bidders are connected', () =>
     checkSituation({
       lots: { 'sale:1': '20:00:00' },
       bidders: 24,
@@ -191,9 +195,12 @@ describe('other situations', () => {
         await night.passUntil('19:58:50')
         night.dropBidders()
         await night.passUntil('19:59:00')
-        night.request('A', ['bidder'])
+        night.connectBidders(11)
+        await night.passUntil('20:00:30')
+        night.connectBidders(12)
       },
-      results: { 'sale:1': '20:00:20' },
+      results: { 'sale:1': '20:01:00' },
+      toleranceMs: 1_200,
     }))
 
   test('OUTAGE10 a lot gets back the time for which every server was down', () =>

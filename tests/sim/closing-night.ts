@@ -78,7 +78,7 @@ export class ClosingNight {
     })
 
     this.#midnightMs = this.#first.closesAt - parseTime(lots[this.#first.id] as string)
-    connectStandIns(context, this.#servers, this.#guests, this.#first)
+    this.connectBidders()
   }
 
   get #first(): ModelLot {
@@ -131,6 +131,12 @@ export class ClosingNight {
       refused.add({ subject, roles: ['bidder'], issuedAtMs: 0 }, bid)
       await world.runUntil(world.elapsedMs + floodEveryMs)
     }
+  }
+
+  /** Connects the first `count` bidders, and no others. Default: all of them. */
+  connectBidders(count = this.#guests.length): void {
+    const guests = this.#guests.slice(0, count).map((subject) => ({ subject }))
+    connectStandIns(this.#context, this.#servers, guests, this.#first)
   }
 
   /** Closes every bidder's socket, as a failing proxy does. */

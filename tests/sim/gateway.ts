@@ -18,7 +18,7 @@ import {
   wireView,
 } from '../../server/engine/frames/frames.ts'
 import { faultOf } from '../../server/engine/http/answers.ts'
-import type { SocketProgress } from '../../server/engine/service-watch.ts'
+import type { BidderClaims, SocketProgress } from '../../server/engine/service-watch.ts'
 import { joinBursts } from '../../server/engine/ws/join-bursts.ts'
 import { isPublic, type PublicEvent, type StreamEvent } from '../../state-cluster/machine/index.ts'
 import type { Process } from './process.ts'
@@ -40,8 +40,17 @@ export interface SimSocket {
   close(code: number): void
 }
 
-export const identify = ({ subject }: Pick<SimSocket, 'subject'>) =>
-  ({ subject, roles: ['bidder'], issuedAtMs: 0 }) as const
+/** Somebody who is connected. Default: their only role is `bidder`. */
+export interface SimPerson {
+  readonly subject: SubjectId
+  readonly roles?: readonly string[]
+}
+
+export const identify = ({ roles = ['bidder'], subject }: SimPerson): BidderClaims => ({
+  subject,
+  roles,
+  issuedAtMs: 0,
+})
 
 export class SimGateway {
   /** The time that each snapshot takes, one after another, as on a slow core. */

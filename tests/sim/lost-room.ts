@@ -11,14 +11,14 @@ import { noCharges } from '../../protocol/sales/charges.ts'
 import type { Command } from '../../state-cluster/machine/index.ts'
 import { approachClose, closeAll } from './blackout.ts'
 import { beginningMs } from './clock.ts'
-import { identify } from './gateway.ts'
+import type { SimPerson } from './gateway.ts'
 import type { ModelLot } from './model-lot.ts'
 import type { RunParts } from './run-parts.ts'
 import type { SimServer } from './server.ts'
 import { connectStandIns } from './stand-ins.ts'
 
 /** The seed chooses what the room does. One that `flaps` is back for a few seconds every few minutes. */
-const endings = ['returns', 'stays away', 'goes home', 'flaps'] as const
+const endings = ['returns', 'stays away', 'goes home', 'flaps', 'mostly stays away'] as const
 type Ending = (typeof endings)[number]
 
 /** What fails together with the room. */
@@ -29,6 +29,18 @@ const dayMs = 24 * 60 * minuteMs
 const recoveryMs = 30_000
 const saleId = 'sale' as SaleId
 const guests = range(24).map((at) => `guest-${at}` as SubjectId)
+/** The seed chooses the guests' roles. They take turns if there are several. */
+const mixes = [[['bidder']], [['bidder', 'seller']], [['bidder'], ['seller', 'bidder']]] as const
+/** They have bid too, and stay connected by another way. None of them can end a hold. */
+const staff: readonly SimPerson[] = [
+  { subject: 'olga' as SubjectId, roles: ['bidder', 'operator'] },
+  { subject: 'oscar' as SubjectId, roles: ['bidder', 'seller', 'operator'] },
+  { subject: 'omar' as SubjectId, roles: ['seller', 'operator'] },
+  { subject: 'opal' as SubjectId, roles: ['operator'] },
+  { subject: 'staff:clara' as SubjectId, roles: ['bidder', 'seller'] },
+  { subject: 'sam' as SubjectId, roles: ['seller'] },
+  { subject: 'screen' as SubjectId, roles: [] },
+]
 /** `brief` never moves by days, and `later` falls due after the ten minutes. The ids spread them over three groups. */
 const durationsMs = {
   'sale:1': 80_000,
@@ -60,7 +72,7 @@ export async function playLostRoom(context: RunParts, seed: number, random: Rand
     `${ending}: ${lot.id} is ${lot.status}, ${measureMove(lot)} ms later`
 
   const evening = new Evening(context, lots[0] as ModelLot, random)
-  const earliestMs = await evening.play(ending)
+  const { earliestMs, latestMs = Number.POSITIVE_INFINITY, saleEarliestMs = 0 } = await evening.play(ending)
   const isAbandoned = ending === 'stays away' || ending === 'flaps'
   const findDays = (lot: ModelLot): number => (isAbandoned && lot.id !== 'brief' ? 1 : 0)
 
@@ -77,7 +89,10 @@ export async function playLostRoom(context: RunParts, seed: number, random: Rand
 
   // Nobody is there on the next day either, but a lot moves only once.
   for (const lot of lots) {
-    checks.hold(lot.closesAt >= earliestMs, 'a failure costs no bidder the lot', describe(lot))
+    const owedMs = Math.max(earliestMs, lot.id.startsWith(`${saleId}:`) ? saleEarliestMs : 0)
+    checks.hold(lot.closesAt >= owedMs, 'a failure costs no bidder the lot', describe(lot))
+    checks.hold(lot.closesAt <= latestMs || lot.id === 'later:1', 'progress', describe(lot))
+    // No hold moves a lot by days after a bidder has returned.
     checks.hold(Math.floor(measureMove(lot) / dayMs) === findDays(lot), 'progress', describe(lot))
     // A restart gives the lots near their close one recovery time.
     const limitMs = lot.id === 'later:1' ? 0 : minuteMs
@@ -86,22 +101,33 @@ export async function playLostRoom(context: RunParts, seed: number, random: Rand
   counts.add(`lostRoom.${ending}`)
 }
 
+/** When lots may close (epoch ms). */
+interface Bounds {
+  readonly earliestMs: number
+  /** For the sale that lost its room. */
+  readonly saleEarliestMs?: number
+  /** For the lots that were held. */
+  readonly latestMs?: number
+}
+
 /** The guests, who are spread over the servers, and what goes wrong around them. */
 class Evening {
   readonly #context: RunParts
   readonly #servers: readonly SimServer[]
   readonly #first: ModelLot
   readonly #random: Random
+  readonly #guests: readonly SimPerson[]
 
   constructor(context: RunParts, first: ModelLot, random: Random) {
     this.#context = context
     this.#servers = context.servers.filter(({ host }) => !host.endsWith('-double'))
     this.#first = first
     this.#random = random
+    const mix = random.pick(mixes)
+    this.#guests = guests.map((subject, at) => ({ subject, roles: mix[at % mix.length] ?? [] }))
   }
 
-  /** Returns the time before which no lot may close (epoch ms). */
-  async play(ending: Ending): Promise<number> {
+  async play(ending: Ending): Promise<Bounds> {
     const random = this.#random
     this.#enter()
     if (ending === 'goes home') {
@@ -111,20 +137,15 @@ class Evening {
       }
       await this.#pass(2_000)
       await this.#reboot(this.#servers, 1_000)
-      return 0
+      return { earliestMs: 0 }
     }
 
     await this.#pass(10_000 + random.below(50_000))
     const lostMs = this.#nowMs
     await this.#loseRoom()
 
-    if (ending === 'returns') {
-      await this.#passWithRestart(1.5 * minuteMs + random.below(7 * minuteMs))
-      const visitedMs = this.#nowMs
-      random.pick(this.#servers).service?.visitors.noteArrival(identify({ subject: random.pick(guests) }))
-      await this.#pass(3_000)
-      return visitedMs + recoveryMs
-    }
+    if (ending === 'returns') return await this.#return(guests.length)
+    if (ending === 'mostly stays away') return await this.#return(1 + random.below(3))
 
     for (const _ of range(ending === 'flaps' ? 3 : 0)) {
       await this.#passWithRestart(2 * minuteMs)
@@ -136,7 +157,26 @@ class Evening {
     // The last restart may come just before the ten minutes end, or span their end.
     await this.#passWithRestart(lostMs + 9 * minuteMs - this.#nowMs)
     await this.#passWithRestart(2.5 * minuteMs)
-    return lostMs + 10 * minuteMs
+    return { earliestMs: lostMs + 10 * minuteMs }
+  }
+
+  /** Minutes later, `count` guests connect and stay. */
+  async #return(count: number): Promise<Bounds> {
+    await this.#passWithRestart(1.5 * minuteMs + this.#random.below(7 * minuteMs))
+    const returnedMs = this.#nowMs
+    this.#enter(count)
+    await this.#pass(3_000)
+
+    // The sale's second lot keeps its distance, and heartbeats take a moment.
+    const slackMs = 10_000
+    const earliestMs = returnedMs + recoveryMs
+    if (count === guests.length) return { earliestMs, latestMs: earliestMs + slackMs }
+    // The start of the hold may have used one of the five recovery times.
+    return {
+      earliestMs,
+      saleEarliestMs: returnedMs + 4 * recoveryMs,
+      latestMs: returnedMs + 5 * recoveryMs + slackMs,
+    }
   }
 
   /** Gives up after a quarter of an hour. */
@@ -196,10 +236,11 @@ class Evening {
       this.#context.world.schedule(downMs + this.#random.below(2_000), () => victim.start())
     }
     await this.#pass(downMs + 10_000)
+    this.#enter(0)
   }
 
-  #enter(): void {
-    connectStandIns(this.#context, this.#servers, guests, this.#first)
+  #enter(count = guests.length): void {
+    connectStandIns(this.#context, this.#servers, [...this.#guests.slice(0, count), ...staff], this.#first)
   }
 
   #leave(leaving: readonly SubjectId[]): void {
@@ -229,7 +270,8 @@ function listOpeningCommands(owner: SimServer): Command[] {
       terms: { ...terms, durationMs, increments: [{ from: 0, step: 100 }] },
     }),
   )
-  const bids = guests.flatMap((guest, at): Command[] => [
+  const bidders = [...guests, ...staff.map(({ subject }) => subject)]
+  const bids = bidders.flatMap((guest, at): Command[] => [
     { type: 'enter_sale', ...by(guest, 'enter'), saleId },
     {
       type: 'place_bid',

@@ -8,7 +8,7 @@
 import type { Random } from '../../lib/runtime/random.ts'
 import { startHeartbeats } from '../../monitor/index.ts'
 import type { NotificationMessage } from '../../protocol/auctions/notifications.ts'
-import type { AuctionId, GroupId, ServerId, SubjectId } from '../../protocol/ids.ts'
+import type { AuctionId, GroupId, ServerId } from '../../protocol/ids.ts'
 import type { Place } from '../../protocol/socket/streams.ts'
 import { LotCache } from '../../server/engine/board/lot-cache.ts'
 import { CutOffWatch } from '../../server/engine/cut-off.ts'
@@ -36,7 +36,7 @@ import {
 } from '../../state-cluster/machine/index.ts'
 import { isSame } from './checks.ts'
 import type { HostClock } from './clock.ts'
-import { identify, SimGateway } from './gateway.ts'
+import { identify, SimGateway, type SimPerson } from './gateway.ts'
 import { LinkedProcess } from './linked-process.ts'
 import type { Process } from './process.ts'
 import type { RunContext } from './run-context.ts'
@@ -73,7 +73,7 @@ export class SimServer extends LinkedProcess {
   readonly gateway: SimGateway = new SimGateway(this)
   service: ServiceWatch | undefined
   /** Bidders who count as connected without a socket. stand-ins.ts connects them, and watches their rooms. */
-  standIns: { readonly subject: SubjectId }[] = []
+  standIns: SimPerson[] = []
   readonly roomWatches = new Map<GroupId, RoomWatch>()
   /** False for a server that behaves like release 0.8.0, from its next start. */
   reportsService = true
@@ -256,7 +256,15 @@ export class SimServer extends LinkedProcess {
       // The workload's requests count as clients, except on one server, whose loss then gives the shorter extension.
       hasClients: () => this.gateway.sockets.size > 0 || !this.id.endsWith('3'),
       service: this.service,
-      listConnected: () => [...this.gateway.sockets, ...this.standIns].map(identify),
+      // The simulator's sockets do not fall silent while they are open.
+      listSockets: () =>
+        [...this.gateway.sockets, ...this.standIns].map((person) => ({
+          identity: identify(person),
+          isOpen: true,
+          heardMs: clock.monotonicMs(),
+          isPinged: false,
+          ping: () => undefined,
+        })),
       hasStalledSince: (sinceMs) => this.roomWatches.get(groupId)?.hasStalledSince(sinceMs) === true,
       fault: (error) => context.fail(error),
     })

@@ -1,7 +1,7 @@
 /** Bidders who are connected to a simulated server without a socket, and the production room watch that follows them. */
-import type { GroupId, SubjectId } from '../../protocol/ids.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import { RoomWatch } from '../../server/engine/jobs/room-watch.ts'
-import { identify } from './gateway.ts'
+import { identify, type SimPerson } from './gateway.ts'
 import type { ModelLot } from './model-lot.ts'
 import type { RunParts } from './run-parts.ts'
 import type { SimServer } from './server.ts'
@@ -11,12 +11,11 @@ import { silent } from './silent.ts'
 export function connectStandIns(
   context: RunParts,
   servers: readonly SimServer[],
-  guests: readonly SubjectId[],
+  guests: readonly SimPerson[],
   first: ModelLot,
 ): void {
   for (const [place, server] of servers.entries()) {
-    const own = guests.filter((_, at) => at % servers.length === place)
-    server.standIns = own.map((subject) => ({ subject }))
+    server.standIns = guests.filter((_, at) => at % servers.length === place)
     for (const guest of server.standIns) server.service?.visitors.noteArrival(identify(guest))
     if (server.roomWatches.size === 0)
       for (const { groupId } of context.groups) watchRooms(context, server, groupId, first)
@@ -31,6 +30,7 @@ function watchRooms(context: RunParts, server: SimServer, groupId: GroupId, firs
     server.standIns
       .filter(({ subject }) => subject === id)
       .map((guest) => ({
+        identity: identify(guest),
         isOpen: true,
         isPinged: false,
         ping: () => server.service?.visitors.noteFrame(identify(guest), clock.monotonicMs()),

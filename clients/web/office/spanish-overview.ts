@@ -112,6 +112,8 @@ export const spanish: Readonly<Record<string, string>> = {
     'Hubo una interrupción, así que todos tienen un poco más de tiempo para pujar.',
   'The bidders have lost their connections, and lots stay open until one is back. If nobody is back within ten minutes, timed lots move to a later day.':
     'Los postores han perdido la conexión, y los lotes siguen abiertos hasta que vuelva alguno. Si nadie vuelve en diez minutos, los lotes con hora de cierre pasan a otro día.',
+  'Most of the bidders who lost their connections are still missing. Lots wait only a short while, and then close without them. If bidders cannot open the site, pause the sale.':
+    'Aún falta la mayoría de los postores que perdieron la conexión. Los lotes esperan poco tiempo, y luego cierran sin ellos. Si los postores no pueden abrir el sitio, pausa el remate.',
   'The sale’s pages warn bidders that bids may be missing.':
     'Las páginas del remate avisan a los postores de que pueden faltar pujas.',
   'Take down the warning': 'Quitar el aviso',

@@ -14,9 +14,11 @@ type Recovery = TopicValues['recovery']
 const nearMs = 30_000
 
 /** Says why the lots wait, and what ends the wait. */
-function explainWait({ awaitsVisitor, waitsFor }: Recovery): string {
+function explainWait({ awaitsMissing, awaitsVisitor, waitsFor }: Recovery): string {
   if (awaitsVisitor)
     return t`The bidders have lost their connections, and lots stay open until one is back. If nobody is back within ten minutes, timed lots move to a later day.`
+  if (awaitsMissing)
+    return t`Most of the bidders who lost their connections are still missing. Lots wait only a short while, and then close without them. If bidders cannot open the site, pause the sale.`
   if (waitsFor === 'busy')
     return t`The server is too busy for some bids, and bidders need time to send them again.`
   if (waitsFor === 'returning')

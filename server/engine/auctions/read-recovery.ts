@@ -15,5 +15,6 @@ export async function readRecovery(cluster: Cluster, id: string): Promise<TopicV
 
   const until = Math.max(reconnectingUntilMs, room?.untilMs ?? 0)
   const waitsFor = service === 'serving' ? undefined : service
-  return until === 0 ? null : compact({ until, waitsFor, awaitsVisitor: room?.awaitsVisitor })
+  const { awaitsMissing, awaitsVisitor } = room ?? {}
+  return until === 0 ? null : compact({ until, waitsFor, awaitsVisitor, awaitsMissing })
 }

@@ -2,12 +2,13 @@
  * The part of a heartbeat that tells a group whether bidders can reach the deployment. No command reads two groups, so each
  * server also carries one group's loss of bidders to the others.
  *
- * Source: docs/internals/spec.md FAIR19 to FAIR21, FAIR25.
+ * Source: docs/internals/spec.md FAIR16, FAIR19 to FAIR21.
  */
 import { maxBy } from 'es-toolkit'
 import type { Logger } from '../../../lib/runtime/logger.ts'
 import type { GroupId } from '../../../protocol/ids.ts'
 import { type Command, type Conducted, compact } from '../../../state-cluster/engine.ts'
+import type { BidderSocket } from '../returned-bidders.ts'
 import type { ServiceWatch } from '../service-watch.ts'
 import type { Caller } from '../visitors.ts'
 
@@ -21,32 +22,31 @@ export interface ReachContext {
   readonly logger: Logger
   /** Without it, heartbeats do not say whether this server is serving its bidders. */
   readonly service?: ServiceWatch | undefined
-  /** The owners of the open sockets. Default: there are none. */
-  readonly listConnected?: () => Iterable<Caller>
+  /** Default: there are none. */
+  readonly listSockets?: () => Iterable<BidderSocket>
   /** Whether this server has stalled after a time on the monotonic clock. Default: it has not. */
   readonly hasStalledSince?: (sinceMs: number) => boolean
 }
 
 /** `reply` is the last one, and `sentMs` is when its heartbeat was sent on the monotonic clock. `nowMs` is cluster time. */
 export function buildReachReport(
-  { groupId, hasStalledSince, listConnected, service }: ReachContext,
+  { groupId, hasStalledSince, listSockets = () => [], service }: ReachContext,
   { reply, sentMs }: { readonly reply: Conducted; readonly sentMs: number },
   nowMs: number,
 ): Report {
   if (service === undefined) return {}
   const { visitors } = service
-  const { awaitsVisitor, missing, takesBidders } = reply
+  const { awaitsVisitor, missing } = reply
 
   const visitedAtMs = Math.floor(nowMs - visitors.quietMs)
-  const visit = awaitsVisitor && visitedAtMs > 0 ? { visitedAtMs } : {}
-  if (!takesBidders) return visit
-
-  const bidders = service.sampleConnected(listConnected?.() ?? [])
-  const returned = missing ? visitors.listReturned(missing.bidders, nowMs - missing.lostAtMs) : []
+  const bidders = service.sampleConnected(listOwners(listSockets()))
+  const returned = missing
+    ? service.listReturned(listSockets(), missing.bidders, nowMs - missing.lostAtMs)
+    : []
   const losses = [...visitors.losses].flatMap(([id, loss]) => (id === groupId ? [] : loss))
 
   return compact({
-    ...visit,
+    visitedAtMs: awaitsVisitor && visitedAtMs > 0 ? visitedAtMs : undefined,
     bidders: bidders.length > 0 ? bidders : undefined,
     hasStalled: hasStalledSince?.(sentMs) || undefined,
     lossElsewhere: maxBy(losses, ({ lostAtMs }) => lostAtMs),
@@ -54,15 +54,18 @@ export function buildReachReport(
   })
 }
 
+function* listOwners(sockets: Iterable<BidderSocket>): Generator<Caller> {
+  for (const { identity } of sockets) yield identity
+}
+
 /** Call with each reply and the one before it. */
 export function followReachReply(
   { groupId, logger, service }: ReachContext,
-  { loss, missing, unreachableItems = [], unreachableSales = [] }: Conducted,
+  { loss, unreachableItems = [], unreachableSales = [] }: Conducted,
   before: Conducted | undefined,
 ): void {
   if (loss === undefined) service?.visitors.losses.delete(groupId)
   else service?.visitors.losses.set(groupId, loss)
-  if (missing !== undefined) service?.visitors.rememberVisits()
 
   for (const saleId of unreachableSales)
     if (!before?.unreachableSales?.includes(saleId)) logger.warn('sale_unreachable', { saleId })

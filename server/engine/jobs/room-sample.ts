@@ -4,12 +4,12 @@
  * Time is counted in checks, not by the clock. The server reads its sockets between two checks, so its own stall makes nobody
  * look silent. Source: docs/internals/spec.md FAIR17.
  */
+import type { BidderSocket } from '../returned-bidders.ts'
+import { isBidder, isLeaving } from '../visitors.ts'
 
-export interface PingedSocket {
-  readonly isOpen: boolean
-  /** True from a ping until anything arrives. */
-  readonly isPinged: boolean
-  ping(): void
+export interface PingedSocket extends Omit<BidderSocket, 'heardMs'> {
+  /** Set once the socket has closed. */
+  readonly closeCode?: number | undefined
 }
 
 /** The time between two checks. */
@@ -21,7 +21,7 @@ const silentChecks = 2_000 / checkMs
 export const togetherChecks = 6_000 / checkMs
 /** They must also outnumber those who left in this time before. Otherwise the last guests to go home would count. */
 const earlierChecks = 15_000 / checkMs
-/** A bidder who has left keeps their place in the sample for this long, so that the sample empties at the rate of the room. */
+/** A bidder who has vanished keeps their place in the sample for this long, so that the sample empties at the rate of the room. */
 const keptChecks = 60_000 / checkMs
 /** The bidders of one sale that a server pings near a close. A larger room is judged by this many. */
 const sampledBiddersMax = 200
@@ -32,6 +32,8 @@ interface SampledBidder {
   /** Absent until the first response, because an open socket may belong to a phone that was locked a while ago. */
   heardAt?: number
   isPresent: boolean
+  /** The sockets that were open at the last check that found any. */
+  sockets: readonly PingedSocket[]
 }
 
 export class RoomSample {
@@ -72,17 +74,19 @@ export class RoomSample {
     return this.#sample.get(bidderId)?.isPresent === true
   }
 
-  /** Returns `undefined` for a bidder who has not been connected lately. */
+  /** Returns `undefined` for a bidder who has not been connected lately, or has left on purpose. */
   #follow(id: string): SampledBidder | undefined {
     const now = this.#now
     const known = this.#sample.get(id)
-    const sockets = [...this.#findSockets(id)].filter(({ isOpen }) => isOpen)
+    const sockets = [...this.#findSockets(id)].filter(({ identity, isOpen }) => isOpen && isBidder(identity))
     if (sockets.length === 0) {
+      if (known?.sockets.every(({ closeCode }) => isLeaving(closeCode))) return undefined
       const isKept = known?.heardAt !== undefined && now - known.heardAt <= keptChecks
       return isKept ? { ...known, isPresent: false } : undefined
     }
 
-    const bidder = known ?? { pingedAt: Number.NEGATIVE_INFINITY, isPresent: false }
+    const bidder = known ?? { pingedAt: Number.NEGATIVE_INFINITY, isPresent: false, sockets }
+    bidder.sockets = sockets
     const answering = sockets.filter(({ isPinged }) => !isPinged)
     if (known !== undefined && answering.length > 0) bidder.heardAt = now
     bidder.isPresent = bidder.heardAt !== undefined && now - bidder.heardAt < silentChecks

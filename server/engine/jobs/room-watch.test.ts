@@ -8,6 +8,8 @@ import { RoomWatch } from './room-watch.ts'
 
 class Phone {
   state: 'awake' | 'silent' | 'closed' = 'awake'
+  identity = { subject: 'guest', roles: ['bidder'] }
+  closeCode: number | undefined
   isPinged = false
   pingCount = 0
 
@@ -28,11 +30,11 @@ class Evening {
   readonly phones: Phone[]
   /** When losses were noticed that are large enough to hold the sale. */
   readonly losses: number[] = []
-  /** Those of them after which the sale is to wait for a visitor. */
+  /** Those of them that name their bidders, and so begin a hold. */
   readonly awaited: number[] = []
   isSendingAway = false
 
-  constructor(size: number) {
+  constructor(size: number, { followsReturn = true } = {}) {
     this.phones = range(size).map(() => new Phone())
     // The order of ids has nothing to do with the order in which guests leave.
     const bidders = range(size).map((at) => String((at * 3_089) % size))
@@ -42,13 +44,10 @@ class Evening {
       recoveryMs: 30_000,
       lotCount: 10,
       bidders,
-      awaitsVisitor: true,
+      followsReturn,
     }
-    const propose = async (
-      _: GroupId,
-      report: { bidders: number; noticedMs: number; awaitsVisitor?: true },
-    ) => {
-      if (report.awaitsVisitor) this.awaited.push(report.noticedMs - this.#closeMs)
+    const propose = async (_: GroupId, report: { bidders: number; noticedMs: number; hashes?: number[] }) => {
+      if (report.hashes) this.awaited.push(report.noticedMs - this.#closeMs)
       if (report.bidders >= lostBiddersMin) this.losses.push(report.noticedMs - this.#closeMs)
       return { ok: true, type: 'conducted', more: false }
     }
@@ -131,9 +130,9 @@ test.each([
   ['closed', [-39_750, -10_000]],
   ['awake', [-39_750]],
 ] as const)(
-  'FAIR17 an early loss counts at the close only if the room is not back (%s)',
+  'FAIR26 until the group follows returns, a room that is not back is counted again (%s)',
   async (state, losses) => {
-    const evening = new Evening(100)
+    const evening = new Evening(100, { followsReturn: false })
     await evening.change(-40_000, 'closed')
     await evening.change(-20_000, state)
     await evening.runUntil(60_000)
@@ -151,6 +150,21 @@ test.each([
   await evening.runUntil(0)
   expect(evening.losses).toEqual(losses)
   expect(evening.awaited).toEqual(losses)
+})
+
+test.each([
+  [{ closeCode: 1000 }, 0],
+  [{ closeCode: 1005 }, 0],
+  [{ closeCode: 1001 }, 1],
+  [{ closeCode: 4000 }, 1],
+  [{ identity: { subject: 'guest', roles: ['bidder', 'seller'] } }, 1],
+  [{ identity: { subject: 'olga', roles: ['bidder', 'operator'] } }, 0],
+])('FAIR17 a room that closes its sockets with %j is lost %i times', async (fields, times) => {
+  const evening = new Evening(100)
+  for (const phone of evening.phones) Object.assign(phone, fields)
+  await evening.change(-40_000, 'closed')
+  await evening.runUntil(0)
+  expect(evening.losses).toHaveLength(times)
 })
 
 test('FAIR17 bidders whom the server sends away are not lost', async () => {

@@ -2,7 +2,7 @@
  * Watches the bidders of a group's sales near a close, and reports a room that has been cut off from this server.
  *
  * It works from a timer and a read, so it adds nothing to a bid or a connection. room-sample.ts decides what a loss is, and the
- * state machine's lost-room.ts what follows. Source: docs/internals/spec.md FAIR17, FAIR19.
+ * state machine's lost-room.ts what follows. Source: docs/internals/spec.md FAIR17, FAIR19, FAIR26.
  */
 import { clamp, sumBy } from 'es-toolkit'
 import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'
@@ -21,7 +21,7 @@ import { checkMs, type PingedSocket, RoomSample, togetherChecks } from './room-s
 
 /** A sale is watched from this long before its next close. */
 const watchedMs = 120_000
-/** A room that is lost at most this long before the close is reported again, if it is still missing shortly before it. */
+/** Until the feature `returning_bidders` is on, a room that is lost at most this long before the close is counted again. */
 const awaitedMs = 90_000
 /** The smallest part of a room that a server reports. Five servers with this many make `lostBiddersMin`. */
 const reportedMin = 4
@@ -168,15 +168,16 @@ export class RoomWatch {
         saleId: sale.saleId,
         bidders: lost.length,
         noticedMs: loss.noticedMs,
-        ...askForHold(room, lost),
+        hashes: lost.map(hashBidder),
+        ...(!room.isIndependent && { holdsAll: true }),
       })
     loss.bidders = lost
   }
 
-  #beginLoss({ dueMs, recoveryMs }: ClosingRoom): Loss {
+  #beginLoss({ dueMs, followsReturn, recoveryMs }: ClosingRoom): Loss {
     const noticedMs = Math.floor(this.#context.clock.nowMs())
     const renewAtMs = dueMs - recoveryMs / 3
-    const isAwaited = renewAtMs > noticedMs && dueMs - noticedMs <= awaitedMs
+    const isAwaited = !followsReturn && renewAtMs > noticedMs && dueMs - noticedMs <= awaitedMs
     return {
       noticedMs,
       noticedCheck: this.#checkCount,
@@ -211,10 +212,4 @@ export class RoomWatch {
       if (!(error instanceof ClusterError)) fault(error, 'room watch')
     }
   }
-}
-
-/** The fields that make lots wait for a bidder after a new loss. The read says which of them the group's features allow. */
-function askForHold({ isIndependent, sale }: WatchedRoom, lost: readonly string[]): Partial<Report> {
-  if (sale.sellerId === undefined) return sale.awaitsVisitor ? { awaitsVisitor: true } : {}
-  return { hashes: lost.map(hashBidder), ...(!isIndependent && { holdsAll: true }) }
 }

@@ -6,10 +6,11 @@ import type { Applied } from '../apply.ts'
 import type { EntryTuple } from '../commands.ts'
 import type { CommandOf, Reply } from '../core/domain.ts'
 import { featureNumbers } from '../core/feature-numbers.ts'
-import { knownFeatures } from '../core/features.ts'
+import { floorFeatures, knownFeatures } from '../core/features.ts'
 import { limits } from '../core/limits.ts'
 import { bySchedule } from '../engine/auctions/commands.ts'
 import type { SaleTerms } from '../engine/auctions/sales/commands.ts'
+import { followedBiddersMax } from '../engine/owners/commands.ts'
 import { lot, Room, saleId } from './room.ts'
 import { startMs } from './sale.ts'
 
@@ -20,7 +21,7 @@ const serverId = 's1' as ServerId
 export class UnreachableRoom extends Room {
   constructor(within = limits, terms: Partial<SaleTerms> = { closesEveryMs: 5_000 }) {
     super({ closesAtMs: startMs + 10_000, ...terms }, within)
-    this.state.group.features = knownFeatures.filter((one) => one !== featureNumbers.unreachable)
+    this.state.group.features = floorFeatures.filter((one) => one !== featureNumbers.unreachable)
     for (const number of numbers) this.lot(number, { durationMs: bySchedule })
     this.conduct()
   }
@@ -56,7 +57,7 @@ export class UnreachableRoom extends Room {
   }
 }
 
-/** The same sale with the feature `unreachable`. Its bidders are the hashes from 0 up. */
+/** The same sale with every feature. Its bidders are the hashes from 0 up. */
 export class UnreachableHouse extends UnreachableRoom {
   constructor(...args: ConstructorParameters<typeof UnreachableRoom>) {
     super(...args)
@@ -73,7 +74,14 @@ export class UnreachableHouse extends UnreachableRoom {
     return super.conduct(server, this.state.servers.get(server as ServerId)?.epoch)
   }
 
+  /** All lost bidders are back. */
   override visit(): this {
+    this.visitAlone().report({ returned: range(followedBiddersMax) })
+    return this
+  }
+
+  /** One bidder comes, and the others stay away. */
+  visitAlone(): this {
     this.report({ visitedAtMs: this.atMs })
     return this
   }
@@ -106,9 +114,28 @@ export function playUnreachable(): EntryTuple[] {
   house.ask({ type: 'configure_house', settings, features: [featureNumbers.unreachable] })
   house.auction('item', { durationMs: 700_000 })
   house.report({ hasClients: true, bidders: range(20) })
-  house.reboot(5).wait(30).visit().wait(32).lose()
+  house.reboot(5).wait(30).visitAlone().wait(32).lose()
   while (house.atMs < startMs + 800_000) house.pass(60_000).conduct()
   house.pass(1_000).report({ visitedAtMs: house.atMs, returned: range(11) })
+  return house.entries
+}
+
+/** A room of which half returns, a restart whose bidders stay away, and a hold that ends with its lots. */
+export function playReturningBidders(): EntryTuple[] {
+  const house = new UnreachableHouse()
+  const { settings } = house.state.house
+  house.ask({ type: 'configure_house', settings, features: [featureNumbers.returning_bidders] })
+  house
+    .lose()
+    .wait(2)
+    .visitAlone()
+    .wait(25)
+    .report({ returned: range(10), hasClients: true, bidders: range(20) })
+  house.reboot(31).wait(32).visitAlone()
+  while (house.atMs < startMs + 300_000) house.pass(1_900).conduct()
+
+  house.lose()
+  while (house.atMs < startMs + 1_000_000) house.pass(60_000).conduct()
   return house.entries
 }
 

@@ -43,10 +43,8 @@ export function applyHeartbeat(model: Model, heartbeat: Extract<Command, { type:
       'the auditor agrees',
       () => `the price of ${lot.id} falls after its close`,
     )
-    if (lot.closesAt <= model.atMs) {
-      closeLot(model, lot)
-      model.lostRooms.noteClose()
-    } else lot.falling?.noteDue(model.atMs)
+    if (lot.closesAt <= model.atMs) closeLot(model, lot)
+    else lot.falling?.noteDue(model.atMs)
   }
   setPulseTimeout(model, server, gapMs)
   const more = countPasses(model) > model.passesBeforeEntry

@@ -1,10 +1,12 @@
-/** Models the loss of bidders, and the hold that waits for one. Source: docs/internals/spec.md FAIR16, FAIR19 to FAIR25. */
+/** Models the loss of bidders, the hold that waits for one, and the wait for the others. Source: docs/internals/spec.md FAIR16, FAIR19 to FAIR25. */
 import type { Command, Reply } from '../../../state-cluster/machine/index.ts'
 import type { ModelLot } from '../model-lot.ts'
 import type { Model } from './model.ts'
 
 const tenMinutesMs = 600_000
 const recoveryMs = 30_000
+const returnLimitMs = 5 * recoveryMs
+const renewalMs = 10_000
 const togetherMs = 5_000
 const roomSize = 20
 
@@ -21,47 +23,50 @@ interface Hold {
 }
 
 interface Loss {
-  atMs: number
+  /** Absent for the bidders of servers. */
+  readonly saleId: string | undefined
   readonly bidders: Set<number>
-  readonly missing: Set<number>
-  forgetAtMs: number
+  atMs: number
+  /** Twenty bidders were lost together with these. */
+  counts: boolean
+  firstBidderMs: number | undefined
+  untilMs: number
+  isBack: boolean
 }
 
-/** Only lost-room.ts loses twenty bidders. It runs with every feature, the default recovery time and no independent seller. */
+/**
+ * Runs that lose twenty bidders have every feature, the default recovery time and no independent seller. Their lots are older than
+ * the loss, and no server is down for ten minutes while it has the bidders.
+ */
 export class LostRooms {
   isOn = false
   #hold: Hold | undefined
   #lostMs = 0
   #losses: Loss[] = []
-  /** The latest reports of the one room, by server. */
-  #room = { noticedMs: 0, counts: new Map<string, number>() }
+  /** The lost bidders that each server's last heartbeat had connected. */
+  readonly #reports = new Map<string, { readonly atMs: number; readonly returned: readonly number[] }>()
 
-  report(model: Model, { bidders, hashes = [], noticedMs, saleId, serverId }: Report): Reply {
-    const lostMs = Math.min(noticedMs, model.atMs)
-    this.lose(hashes, lostMs)
-
-    if (Math.abs(lostMs - this.#room.noticedMs) > togetherMs)
-      this.#room = { noticedMs: lostMs, counts: new Map() }
-    const total = [...this.#room.counts.set(serverId, bidders).values()].reduce((sum, one) => sum + one)
-    const lots = listOpen(model).filter((lot) => model.sales.ofLot(lot)?.id === saleId)
-    if (total >= roomSize) model.recovery.extendRoom(lots, this.#room.noticedMs + recoveryMs, 'lost room')
+  report(model: Model, { hashes = [], noticedMs, saleId }: Report): Reply {
+    this.lose(hashes, Math.min(noticedMs, model.atMs), saleId)
     return { ok: true, type: 'conducted', more: false, atMs: model.atMs }
   }
 
-  lose(bidders: readonly number[], atMs: number): void {
+  lose(bidders: readonly number[], atMs: number, saleId?: string): void {
     if (!this.isOn || bidders.length === 0) return
-    const known = this.#losses.find(
-      (one) => one.bidders.size < roomSize || Math.abs(atMs - one.atMs) <= togetherMs,
-    )
-    const loss = known ?? { atMs, bidders: new Set(), missing: new Set(), forgetAtMs: Infinity }
-    this.#losses = [...this.#losses.filter((one) => one !== loss), loss]
+    const together = this.#losses.filter((one) => !one.counts || Math.abs(atMs - one.atMs) <= togetherMs)
+    const known = together.find((one) => one.saleId === saleId)
+    if (known !== undefined && atMs <= known.atMs && bidders.every((one) => known.bidders.has(one))) return
 
-    loss.atMs = Math.max(loss.atMs, atMs)
-    for (const bidder of bidders.filter((one) => !loss.bidders.has(one))) {
-      loss.bidders.add(bidder)
-      loss.missing.add(bidder)
-    }
-    if (loss.bidders.size >= roomSize) this.#begin(atMs, atMs)
+    const own = { saleId, bidders: new Set([...(known?.bidders ?? []), ...bidders]) }
+    const parts = [...together.filter((one) => one !== known), own]
+    const counts = new Set(parts.flatMap((part) => [...part.bidders])).size >= roomSize
+    const latestMs = Math.max(atMs, ...together.map((one) => one.atMs))
+    const fresh = { atMs: latestMs, counts, firstBidderMs: undefined, untilMs: 0, isBack: false }
+    this.#losses = [
+      ...this.#losses.filter((one) => !together.includes(one)),
+      ...parts.map((part) => ({ ...part, ...fresh })),
+    ]
+    if (counts) this.#begin(atMs, atMs)
   }
 
   #begin(firstMs: number, lostMs: number): void {
@@ -81,27 +86,52 @@ export class LostRooms {
     return this.#hold !== undefined && !this.#hold.hasBidder && !this.#hold.isFree
   }
 
-  heard(model: Model, { lossElsewhere, returned = [], visitedAtMs = 0 }: Heartbeat): void {
+  heard(model: Model, { lossElsewhere, returned = [], serverId, visitedAtMs = 0 }: Heartbeat): void {
     const { atMs } = model
+    this.#reports.set(serverId, { atMs, returned })
     if (lossElsewhere) this.#begin(lossElsewhere.sinceMs, Math.min(lossElsewhere.lostAtMs, atMs))
-    if (this.#hold?.hasBidder && atMs >= this.#hold.untilMs) this.#hold = undefined
+
+    const hold = this.#hold
+    const isOver = hold?.hasBidder ? atMs >= hold.untilMs : hold?.isOverdue && listOpen(model).length === 0
+    if (isOver) this.#hold = undefined
     if (this.#hold !== undefined) this.#goOn(model, this.#hold, visitedAtMs)
 
-    for (const loss of this.#losses.filter(({ bidders }) => bidders.size >= roomSize)) {
-      for (const bidder of returned) loss.missing.delete(bidder)
-      if (this.#hold?.hasBidder !== false) loss.forgetAtMs = Math.min(loss.forgetAtMs, atMs + tenMinutesMs)
+    this.#losses = this.#losses.filter((loss) => this.#follow(model, loss))
+    for (const loss of this.#losses)
+      model.recovery.extendRoom(listOpen(model, loss.saleId), loss.untilMs, 'lost room')
+  }
+
+  /** Returns false once the loss is forgotten. */
+  #follow(model: Model, loss: Loss): boolean {
+    const { atMs } = model
+    if (!loss.counts) return atMs - loss.atMs <= togetherMs
+    if (loss.isBack) return atMs < loss.untilMs
+
+    if (loss.firstBidderMs === undefined) {
+      if (this.#hold?.hasBidder === false) return true
+      loss.firstBidderMs = atMs
+      loss.untilMs = this.#hold?.untilMs ?? 0
+      return this.#hold !== undefined && atMs - loss.atMs < tenMinutesMs
     }
-    this.#losses = this.#losses.filter(({ atMs: lostMs, bidders, forgetAtMs, missing }) =>
-      bidders.size < roomSize
-        ? atMs - lostMs <= togetherMs
-        : atMs < forgetAtMs && missing.size > bidders.size / 2,
-    )
+
+    loss.isBack = 2 * this.#countConnected(model, loss) >= loss.bidders.size
+    if (loss.isBack || loss.untilMs - atMs < renewalMs)
+      loss.untilMs = Math.min(atMs + recoveryMs, loss.firstBidderMs + returnLimitMs)
+    return atMs - loss.firstBidderMs < tenMinutesMs
+  }
+
+  #countConnected(model: Model, loss: Loss): number {
+    const connected = [...model.servers].flatMap(([id, server]) => {
+      const report = model.recovery.awaitedOf(server) && this.#reports.get(id)
+      return report && report.atMs > loss.atMs ? report.returned : []
+    })
+    return [...loss.bidders].filter((bidder) => connected.includes(bidder)).length
   }
 
   #goOn(model: Model, hold: Hold, visitedAtMs: number): void {
     const { atMs } = model
     const endMs = hold.sinceMs + tenMinutesMs
-    const isRunningOut = hold.untilMs - atMs < 10_000
+    const isRunningOut = hold.untilMs - atMs < renewalMs
     if (!hold.hasBidder && visitedAtMs > this.#lostMs) {
       hold.hasBidder = true
       hold.untilMs = atMs + recoveryMs
@@ -117,38 +147,45 @@ export class LostRooms {
     model.recovery.extendRoom(listOpen(model), hold.untilMs, hold.isFree ? 'unreachable' : 'lost room')
   }
 
-  /** Once the operator is told of a close, nobody asks for the missing bidders any more. */
-  noteClose(): void {
-    this.#losses = this.#losses.filter(({ bidders }) => bidders.size < roomSize)
-  }
-
   /** The fields of a heartbeat's reply that are about bidders. */
   ask(model: Model): object {
     if (!this.isOn) return {}
-    const rooms = this.#losses.filter(({ bidders }) => bidders.size >= roomSize)
+    const followed = this.#losses.filter(({ counts, isBack }) => counts && !isBack)
     const missing = {
-      lostAtMs: Math.max(...rooms.map(({ atMs }) => atMs)),
-      bidders: [...new Set(rooms.flatMap((room) => [...room.missing]))],
+      lostAtMs: Math.max(...followed.map(({ atMs }) => atMs)),
+      bidders: [...new Set(followed.flatMap((loss) => [...loss.bidders]))],
     }
-    const always = { takesBidders: true, ...(rooms.length > 0 && { missing }) }
-    const hold = this.#hold
-    if (hold === undefined || hold.hasBidder) return always
+    const hold = this.#hold?.hasBidder ? undefined : this.#hold
 
-    const held = listOpen(model)
-      .filter(({ closesAt }) => closesAt < model.atMs + tenMinutesMs + Number(hold.isOverdue))
-      .filter((lot) => !hold.isOverdue || model.longInterruptions.mayMove(model, lot, hold.sinceMs))
-      .filter(() => model.atMs - this.#lostMs >= recoveryMs)
+    const held = [...this.#listHeld(model, hold), ...followed.flatMap((loss) => listAwaiting(model, loss))]
     const unreachableSales = [...new Set(held.flatMap((lot) => model.sales.ofLot(lot)?.id ?? []))]
-    const unreachableItems = held.filter((lot) => !model.sales.ofLot(lot)).map(({ id }) => id)
+    const unreachableItems = [...new Set(held.filter((lot) => !model.sales.ofLot(lot)).map(({ id }) => id))]
     return {
-      ...always,
-      awaitsVisitor: true,
-      loss: { sinceMs: hold.sinceMs, lostAtMs: this.#lostMs },
+      takesBidders: true,
+      ...(followed.length > 0 && { missing }),
+      ...(hold && { awaitsVisitor: true }),
+      ...(hold?.isOverdue === false && { loss: { sinceMs: hold.sinceMs, lostAtMs: this.#lostMs } }),
       ...(unreachableSales.length > 0 && { unreachableSales }),
       ...(unreachableItems.length > 0 && { unreachableItems }),
     }
   }
+
+  #listHeld(model: Model, hold: Hold | undefined): ModelLot[] {
+    if (hold === undefined || model.atMs - this.#lostMs < recoveryMs) return []
+    return listOpen(model)
+      .filter(({ closesAt }) => closesAt < model.atMs + tenMinutesMs + Number(hold.isOverdue))
+      .filter((lot) => !hold.isOverdue || model.longInterruptions.mayMove(model, lot, hold.sinceMs))
+  }
 }
 
-const listOpen = (model: Model): ModelLot[] =>
-  [...model.lots.values()].filter(({ status }) => status === 'open')
+/** The lots that the operator hears of, because most of these bidders are still missing after a recovery time. */
+function listAwaiting(model: Model, { firstBidderMs = model.atMs, saleId }: Loss): ModelLot[] {
+  const waitedMs = model.atMs - firstBidderMs
+  if (waitedMs < recoveryMs || waitedMs >= returnLimitMs) return []
+  return listOpen(model, saleId).filter(({ closesAt }) => closesAt < model.atMs + tenMinutesMs)
+}
+
+const listOpen = (model: Model, saleId?: string): ModelLot[] =>
+  [...model.lots.values()].filter(
+    (lot) => lot.status === 'open' && (saleId === undefined || model.sales.ofLot(lot)?.id === saleId),
+  )

@@ -63,6 +63,8 @@ const contact = record('contact', {
   report: added(report),
   /** The hashes of some of its connected bidders. Needs the feature `unreachable`. */
   bidders: added(list(count)),
+  /** The hashes of the lost bidders who are connected to it. Needs the feature `returning_bidders`. */
+  returned: added(list(count)),
 })
 export type Contact = ValueOf<typeof contact>
 

@@ -42,6 +42,8 @@ export type SentAway = ValueOf<typeof sentAway>
 
 /** The fewest bidders, on all servers together, whose loss counts as a failure. */
 export const lostBiddersMin = 20
+/** A larger loss is judged by this many bidders. */
+export const followedBiddersMax = 200
 /** Reports that are at most this far apart describe one loss. */
 export const sameLossMs = 5_000
 
@@ -73,7 +75,7 @@ export const conducted = accepted('conducted', 49, {
   departureAtMs: added(count),
   /** Lots wait for a bidder, so heartbeats should say when one last reached the server. */
   awaitsVisitor: added(mark),
-  /** The sales that have waited for a bidder for a whole recovery time. Absent if there are none. */
+  /** The sales that have waited for lost bidders for a whole recovery time. Absent if there are none. */
   unreachableSales: added(list(id<SaleId>())),
   /** Heartbeats may have the fields of the feature `unreachable`. */
   takesBidders: added(mark),
@@ -81,7 +83,7 @@ export const conducted = accepted('conducted', 49, {
   unreachableItems: added(list(id<AuctionId>())),
   /** The deployment is unreachable, which heartbeats should tell the other groups. */
   loss: added(loss),
-  /** Heartbeats should say which of these bidders have reached the server after `lostAtMs`. */
+  /** Heartbeats should say which of these bidders are connected to the server, and have answered since `lostAtMs`. */
   missing: added(record('missing bidders', { lostAtMs: count, bidders: list(count) })),
 })
 

@@ -25,11 +25,12 @@ import { continueTasks } from '../auctions/sales/whole-sale/run-task.ts'
 import { type Server, service } from '../auctions/servers.ts'
 import { pauseForSale } from '../incidents/holds.ts'
 import { type Conducted, enlisted, loss, movingBidders, sentAway } from './commands.ts'
+import { listHeldLots } from './held-lots.ts'
 import { addLostBidders, findMissing, followLostBidders, noteClose } from './lost-bidders.ts'
 import { Batch, extendForOutage, measureOutage, setPulseTimeout } from './outage.ts'
 import { followRoomHolds } from './room-holds.ts'
 import { findConfirmedTime, findNextConfirmation, noteHeartbeat } from './silence.ts'
-import { awaitsBidder, followHolds, listHeldLots, listWaitingHolds } from './unreachable.ts'
+import { awaitsBidder, listWaitingHolds } from './unreachable.ts'
 import { findWaitReason, followReport } from './waits.ts'
 
 type Conduct = CommandOf<'conduct'>
@@ -49,13 +50,13 @@ export const conductCommand = declareCommand('conduct', 49, {
   arrived: added(movingBidders),
   /** When a bidder last reached this server (cluster time), if the last reply had `awaitsVisitor`. */
   visitedAtMs: added(count),
-  /** Up to `lostBiddersMin` of the bidders without a staff role who are connected to this server, or were when it began to stop. */
+  /** Up to `lostBiddersMin` of the bidders who are connected to this server, or were when it began to stop. */
   bidders: added(movingBidders),
   /** The server has stalled since its last heartbeat, so it may have missed the loss of a room. */
   hasStalled: added(mark),
   /** The `loss` of another group's reply. */
   lossElsewhere: added(loss),
-  /** The `missing` bidders of the last reply who have reached this server. */
+  /** The `missing` bidders of the last reply who are connected to this server. */
   returned: added(movingBidders),
 }).as({
   mayRepeat: true,
@@ -70,7 +71,10 @@ export function conduct(context: ApplyContext, command: Conduct): Reply {
   const gapMs = context.atMs - (server.contact?.heardMs ?? server.lastConductedMs)
   measureOutage(context, server)
   server.lastConductedMs = context.atMs
-  if (command.hasStalled) addLostBidders(context.state, server.contact?.bidders ?? [], context.atMs)
+  if (command.hasStalled && server.contact !== undefined) {
+    const { bidders: hashes = [], heardMs: seenMs } = server.contact
+    addLostBidders(context.state, { hashes, seenMs, lostAtMs: context.atMs })
+  }
   const reasonBefore = findWaitReason(context.state)
   noteHeartbeat(context, server, command, gapMs)
   changes.touch(server)
@@ -82,8 +86,7 @@ export function conduct(context: ApplyContext, command: Conduct): Reply {
   const batch = new Batch(context)
   extendForOutage(context, server, batch)
   followRoomHolds(context, command.visitedAtMs, batch)
-  const isExtendingHeld = !followHolds(context, command, batch)
-  followLostBidders(context, command.returned)
+  const isExtendingHeld = !followLostBidders(context, command, batch)
 
   let isUnconfirmed = false
   if (server.outageGapMs === 0 && !recovery.isExtending && !isMovingLots) {
@@ -139,14 +142,15 @@ function askForBidders({ state }: ApplyContext): Omit<Conducted, 'atMs' | 'more'
   const missing = findMissing(state)
   const holds = listWaitingHolds(state)
   const isWaiting = holds.length > 0 || state.recovery.roomHolds?.some(({ stage }) => stage !== 'visited')
-  if (!isWaiting) return compact({ takesBidders, missing })
+  if (!isWaiting && missing === undefined) return compact({ takesBidders })
 
+  // A hold that covers no new lots is too old to begin anywhere else.
+  const ofAll = holds.find(({ lastOrdinal, saleId }) => saleId === undefined && lastOrdinal === undefined)
   const { items, sales } = listHeldLots(state)
-  const ofAll = holds.find(({ saleId }) => saleId === undefined)
   return compact({
     takesBidders,
     missing,
-    awaitsVisitor: true,
+    awaitsVisitor: isWaiting || undefined,
     unreachableSales: sales.length > 0 ? sales.map(({ saleId }) => saleId) : undefined,
     unreachableItems: items.length > 0 ? items.map(({ auctionId }) => auctionId) : undefined,
     loss: ofAll && { sinceMs: ofAll.sinceMs, lostAtMs: ofAll.lostAtMs },

@@ -1,9 +1,16 @@
 /**
- * Adds up the bidders who lose their connections together, begins a hold once they are twenty, and follows their return.
+ * Adds up the bidders who lose their connections together, begins a hold once they are twenty, and keeps lots open while most
+ * of them are missing.
  *
- * They come from a server's room watch, or from the last heartbeat of a server that has failed or stalled. One cause can do both,
- * so they share a count. Bidders are hashes, so that one who is reported twice counts once.
- * Source: docs/internals/spec.md FAIR19, FAIR25.
+ *     few ── twenty together ──► lost ── a bidder ends the hold ──► returning ── half are connected ──► back
+ *
+ * Lots wait in `lost` for the hold (unreachable.ts), in `returning` for up to five recovery times, and in `back` for one more.
+ * The bidders come from a server's room watch, or from the last heartbeat of a server that has failed or stalled. One cause can
+ * do both, so they share a count. Bidders are hashes, so that one who is reported twice counts once.
+ * Events: auction_extended (outage).
+ *
+ * Invariant: bidders can stage a loss and stay away, so all time that this file adds counts against a lot's allowance.
+ * Source: docs/internals/fair-closes.md; docs/internals/spec.md FAIR16, FAIR19, FAIR25.
  */
 import { longInterruptionMs } from '../../../../protocol/auctions/recovery.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
@@ -11,89 +18,167 @@ import { isPractice } from '../../../../protocol/sales/practice.ts'
 import { compact } from '../../core/compact.ts'
 import type { ApplyContext, DomainState } from '../../core/domain.ts'
 import type { Auction } from '../auctions/auction.ts'
-import { type Conducted, lostBiddersMin, sameLossMs } from './commands.ts'
-import type { LostBidders } from './recovery-row.ts'
-import { findRecoveryMs } from './recovery-time.ts'
-import { beginHold, covers, listWaitingHolds } from './unreachable.ts'
+import {
+  type Conducted,
+  followedBiddersMax,
+  lostBiddersMin,
+  movingBiddersMax,
+  sameLossMs,
+} from './commands.ts'
+import {
+  addEarlierLoss,
+  adoptEarlierWaits,
+  findEarlierMissing,
+  followEarlierLosses,
+  noteEarlierClose,
+} from './earlier-lost-bidders.ts'
+import type { Batch } from './outage.ts'
+import type { LostGroup, ReturnWait } from './recovery-row.ts'
+import { findRecoveryMs, findRenewalLeadMs, findReturnLimitMs } from './recovery-time.ts'
+import { beginHold, covers, extendCovered, followHolds, type HeartbeatReport } from './unreachable.ts'
 
-/** A larger loss is judged by this many bidders. */
-const followedBiddersMax = 200
+interface Vanished {
+  readonly hashes: readonly number[]
+  /** When the loss was noticed. */
+  readonly lostAtMs: number
+  /** When the bidders were last known to be connected. That is much earlier if no server has run since. */
+  readonly seenMs: number
+  /** The sale whose room they are. Absent for the bidders of a server. */
+  readonly saleId?: SaleId
+  /** The room is counted apart, and its hold covers only its sale. */
+  readonly isApart?: true | undefined
+}
 
-const isRoom = ({ bidders }: LostBidders): boolean => bidders.length >= lostBiddersMin
+const findHoldId = ({ isApart, saleId }: Pick<Vanished, 'isApart' | 'saleId'>): SaleId | undefined =>
+  isApart && saleId
 
-/** With a `saleId`, the loss holds only that sale. A repeated call changes nothing. */
-export function addLostBidders(
-  state: DomainState,
-  hashes: readonly number[],
-  lostAtMs: number,
-  saleId?: SaleId,
-): void {
-  if (hashes.length === 0 || !state.group.has('unreachable') || findRecoveryMs(state) === 0) return
-  const { lostBidders = [] } = state.recovery
-  // Heartbeats forget a small loss. If it is still there, no server has run since, and the last one counts only now.
-  const known = lostBidders.find(
-    (one) => one.saleId === saleId && (!isRoom(one) || Math.abs(lostAtMs - one.lostAtMs) <= sameLossMs),
+/** A repeated call changes nothing. */
+export function addLostBidders(state: DomainState, vanished: Vanished): void {
+  const { hashes, isApart, lostAtMs, saleId, seenMs } = vanished
+  const holdId = findHoldId(vanished)
+  if (hashes.length === 0 || findRecoveryMs(state) === 0) return
+  if (!state.group.has('returning_bidders')) {
+    addEarlierLoss(state, hashes, lostAtMs, holdId)
+    return
+  }
+
+  // Heartbeats forget a few bidders. If they are still there, no server has run since, and the last one counts only now.
+  const { lostGroups = [] } = state.recovery
+  const together = lostGroups.filter(
+    (one) =>
+      findHoldId(one) === holdId && (one.stage === 'few' || Math.abs(lostAtMs - one.lostAtMs) <= sameLossMs),
   )
-  const before: LostBidders = known ?? compact({ saleId, lostAtMs, bidders: [], missing: [] })
+  const known = together.find((one) => one.saleId === saleId)
+  const bidders = [...new Set([...(known?.bidders ?? []), ...hashes])].slice(0, followedBiddersMax)
+  if (known?.bidders.length === bidders.length && lostAtMs <= known.lostAtMs) return
 
-  const bidders = [...new Set([...before.bidders, ...hashes])].slice(0, followedBiddersMax)
-  const missing = [...before.missing, ...bidders.slice(before.bidders.length)]
-  const loss = { ...before, lostAtMs: Math.max(before.lostAtMs, lostAtMs), bidders, missing }
-  state.recovery.noteLostBidders([...lostBidders.filter((one) => one !== known), loss])
-  if (isRoom(loss)) beginHold(state, saleId, { sinceMs: lostAtMs, lostAtMs })
+  const own = compact({ saleId, isApart, bidders, seenMs: Math.max(known?.seenMs ?? 0, seenMs) })
+  const parts = [...together.filter((one) => one !== known), own]
+  const isEnough = new Set(parts.flatMap((part) => part.bidders)).size >= lostBiddersMin
+  const shared = {
+    stage: isEnough ? 'lost' : 'few',
+    lostAtMs: Math.max(lostAtMs, ...together.map((one) => one.lostAtMs)),
+    lastOrdinal: state.auctions.made.auctions,
+  } as const
+  state.recovery.noteLostGroups([
+    ...lostGroups.filter((one) => !together.includes(one)),
+    ...parts.map((part) => compact({ ...part, ...shared, wait: undefined })),
+  ])
+
+  const lastSeenMs = Math.max(...parts.map((part) => part.seenMs))
+  if (isEnough) beginHold(state, holdId, { sinceMs: lostAtMs, lostAtMs }, lastSeenMs)
 }
 
-/** Runs in each heartbeat, after `followHolds`. `returned` are the missing bidders who have reached that server. */
-export function followLostBidders(context: ApplyContext, returned: readonly number[] = []): void {
-  const { recovery } = context.state
-  if (recovery.lostBidders === undefined) return
+/** Runs in each heartbeat, before anything closes. Returns false if the batch is full, which also keeps lots from closing. */
+export function followLostBidders(context: ApplyContext, heartbeat: HeartbeatReport, batch: Batch): boolean {
+  const { atMs, state } = context
+  const { group, recovery } = state
+  if (group.has('returning_bidders')) adoptEarlierWaits(state)
 
-  const returnedSet = new Set(returned)
-  const losses = recovery.lostBidders.map((loss) => followLoss(context, loss, returnedSet))
-  if (losses.some((loss, at) => loss !== recovery.lostBidders?.[at]))
-    recovery.noteLostBidders(losses.filter((loss) => loss !== undefined))
+  let hasFinished = followHolds(context, heartbeat, batch)
+  followEarlierLosses(context, heartbeat.returned)
+
+  const { lostGroups = [] } = recovery
+  const advanced = lostGroups.map((lost) => advanceGroup(context, lost))
+  if (advanced.some((lost, at) => lost !== lostGroups[at]))
+    recovery.noteLostGroups(advanced.filter((lost) => lost !== undefined))
+
+  for (const lost of recovery.lostGroups ?? []) {
+    const untilMs = lost.wait?.untilMs ?? 0
+    if (untilMs > atMs && !extendCovered(context, lost, untilMs, 'lost_room', batch)) hasFinished = false
+  }
+  return hasFinished
 }
 
-/** Returns `undefined` once the loss can be forgotten. */
-function followLoss(
+/** Returns `undefined` once the bidders can be forgotten. */
+function advanceGroup(context: ApplyContext, lost: LostGroup): LostGroup | undefined {
+  const { atMs, state } = context
+  const { stage, wait } = lost
+  if (findRecoveryMs(state) === 0) return undefined
+  if (stage === 'few') return atMs - lost.lostAtMs <= sameLossMs ? lost : undefined
+  if (wait === undefined) return awaitFirstBidder(context, lost)
+  if (stage === 'back') return atMs < wait.untilMs ? lost : undefined
+  return awaitMajority(context, lost, wait)
+}
+
+function awaitFirstBidder({ atMs, state }: ApplyContext, lost: LostGroup): LostGroup | undefined {
+  const hold = state.recovery.findHold(findHoldId(lost))
+  if (hold !== undefined && hold.stage !== 'reached') return lost
+  // After so long the bidders have left, and nobody expects most of them back.
+  if (hold === undefined || atMs - lost.seenMs >= longInterruptionMs) return undefined
+
+  const { lastOrdinal = lost.lastOrdinal, untilMs } = hold
+  return { ...lost, stage: 'returning', lastOrdinal, wait: { reachedMs: atMs, untilMs } }
+}
+
+/** The bidders are followed beyond the limit of the wait, so that the operator hears of a close without them. */
+function awaitMajority(
   { atMs, state }: ApplyContext,
-  loss: LostBidders,
-  returned: ReadonlySet<number>,
-): LostBidders | undefined {
-  if (!isRoom(loss)) return atMs - loss.lostAtMs <= sameLossMs ? loss : undefined
-  if (loss.untilMs !== undefined && atMs >= loss.untilMs) return undefined
-  if (loss.closedId !== undefined) return loss
+  lost: LostGroup,
+  wait: ReturnWait,
+): LostGroup | undefined {
+  if (atMs - wait.reachedMs >= longInterruptionMs) return undefined
+  const untilMs = Math.min(atMs + findRecoveryMs(state), wait.reachedMs + findReturnLimitMs(state))
+  if (!isMostlyMissing(state, lost)) return { ...lost, stage: 'back', wait: { ...wait, untilMs } }
 
-  const missing = loss.missing.filter((bidder) => !returned.has(bidder))
-  if (missing.length <= loss.bidders.length / 2) return undefined
-
-  if (loss.untilMs === undefined && listWaitingHolds(state).length === 0)
-    return { ...loss, missing, untilMs: atMs + longInterruptionMs }
-  return missing.length < loss.missing.length ? { ...loss, missing } : loss
+  const isRunningOut = wait.untilMs - atMs < findRenewalLeadMs(state)
+  return isRunningOut && untilMs > wait.untilMs ? { ...lost, wait: { ...wait, untilMs } } : lost
 }
 
-const listFollowed = ({ recovery }: DomainState): LostBidders[] =>
-  recovery.lostBidders?.filter((loss) => isRoom(loss) && loss.closedId === undefined) ?? []
+/** Only each server's last heartbeat counts, so a bidder who came and went is missing again. */
+function isMostlyMissing({ servers }: DomainState, { bidders, lostAtMs }: LostGroup): boolean {
+  const connected = new Set<number>()
+  for (const { contact } of servers.all())
+    if (contact !== undefined && contact.heardMs > lostAtMs)
+      for (const bidder of contact.returned ?? []) connected.add(bidder)
+  return bidders.filter((bidder) => !connected.has(bidder)).length > bidders.length / 2
+}
 
-/** Call when a lot closes at its deadline. The operator is told if most of a lost room is still missing. */
-export function noteClose({ atMs, state }: ApplyContext, lot: Auction): void {
-  const { lostBidders } = state.recovery
-  if (lostBidders === undefined || isPractice(lot.id)) return
-  const unseen = listFollowed(state).filter((loss) => covers(state, loss, lot))
-  if (unseen.length === 0) return
+const listFollowed = ({ recovery }: DomainState): LostGroup[] =>
+  recovery.lostGroups?.filter(({ stage }) => stage === 'lost' || stage === 'returning') ?? []
 
-  const closed = { closedId: lot.id, untilMs: atMs + longInterruptionMs }
-  state.recovery.noteLostBidders(
-    lostBidders.map((loss) => (unseen.includes(loss) ? { ...loss, ...closed } : loss)),
+/** Call when a lot closes at its deadline. The operator is told once if most of its lost bidders are still missing. */
+export function noteClose(context: ApplyContext, lot: Auction): void {
+  const { atMs, state } = context
+  const { recovery } = state
+  noteEarlierClose(context, lot)
+  if (recovery.lostGroups === undefined || isPractice(lot.id)) return
+
+  const unseen = listFollowed(state).filter((lost) => !lost.isTold && covers(state, lost, lot))
+  const [first] = unseen
+  if (first === undefined) return
+  recovery.noteLostGroups(
+    recovery.lostGroups.map((lost) => (unseen.includes(lost) ? { ...lost, isTold: true } : lost)),
   )
+  recovery.noteUnseenClose({ auctionId: lot.id, lostAtMs: first.lostAtMs, closedMs: atMs })
 }
 
-/** The bidders whose return servers should report. */
+/** The bidders whose connections servers should report. */
 export function findMissing(state: DomainState): Conducted['missing'] {
-  const losses = listFollowed(state)
-  if (losses.length === 0) return undefined
+  const followed = listFollowed(state)
+  if (followed.length === 0) return findEarlierMissing(state)
   return {
-    lostAtMs: Math.max(...losses.map(({ lostAtMs }) => lostAtMs)),
-    bidders: [...new Set(losses.flatMap(({ missing }) => missing))],
+    lostAtMs: Math.max(...followed.map(({ lostAtMs }) => lostAtMs)),
+    bidders: [...new Set(followed.flatMap(({ bidders }) => bidders))].slice(0, movingBiddersMax),
   }
 }

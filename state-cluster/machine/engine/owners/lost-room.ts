@@ -2,11 +2,9 @@
  * report_lost_bidders: most of a sale's bidders on one server have vanished together, as when a proxy or a venue's Wi-Fi fails.
  *
  * Input: sale, server, the number of bidders, and when the server noticed. Replies: conducted · sale_not_found.
- * Events: auction_extended (outage). One command extends a batch of lots, and the same command again continues.
- * lost-bidders.ts goes on from here, and holds the lots until a bidder reaches a server.
+ * The command only records the loss. From the next heartbeat on, lost-bidders.ts keeps the lots open.
  *
- * Invariant: the command extends only that sale's lots, and within their allowance, because bidders can stage such a loss.
- * Source: docs/internals/spec.md FAIR16, FAIR19.
+ * Source: docs/internals/spec.md FAIR17, FAIR19.
  */
 import {
   added,
@@ -23,17 +21,17 @@ import {
 import type { AuctionId, GroupId, SaleId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import { isPractice } from '../../../../protocol/sales/practice.ts'
 import { declareCommand } from '../../core/command.ts'
+import { compact } from '../../core/compact.ts'
 import type { ApplyContext, CommandOf, DomainState, Reply } from '../../core/domain.ts'
 import { keys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { refuse } from '../../core/refuse.ts'
-import type { RoomLoss, Sale } from '../auctions/sales/sales.ts'
-import { lostBiddersMin, movingBidders, sameLossMs } from './commands.ts'
+import type { Sale } from '../auctions/sales/sales.ts'
+import { lostBiddersMin, movingBidders } from './commands.ts'
+import { extendEarlierRoom } from './earlier-lost-room.ts'
+import { findWaitLimit } from './held-lots.ts'
 import { addLostBidders } from './lost-bidders.ts'
-import { Batch } from './outage.ts'
-import { extendLots } from './recovery.ts'
 import { findRecoveryMs } from './recovery-time.ts'
-import { beginRoomHold, listOpenLots } from './room-holds.ts'
 
 type Report = CommandOf<'report_lost_bidders'>
 
@@ -62,34 +60,17 @@ function reportLostBidders(context: ApplyContext, report: Report): Reply {
   const noticedMs = Math.min(report.noticedMs, atMs)
   // A rehearsal must leave no trace in a real sale.
   const holdsAll = report.holdsAll && !isPractice(sale.id)
-  addLostBidders(state, report.hashes ?? [], noticedMs, holdsAll ? undefined : sale.id)
+  addLostBidders(state, {
+    hashes: report.hashes ?? [],
+    lostAtMs: noticedMs,
+    seenMs: noticedMs,
+    saleId: sale.id,
+    isApart: !holdsAll || undefined,
+  })
 
-  const loss = addReport(sale.roomLoss, { ...report, noticedMs })
-  sale.roomLoss = loss
-  state.changes.touchQuietly(sale)
-
-  const untilMs = loss.noticedMs + findRecoveryMs(state)
-  const lostCount = loss.reports.reduce((sum, { bidders }) => sum + bidders, 0)
-  if (lostCount < lostBiddersMin || untilMs <= atMs) return { ok: true, type: 'conducted', more: false, atMs }
-
-  sale.roomLoss = { ...loss, heldUntilMs: untilMs }
-  state.changes.touch(sale)
-  if (report.awaitsVisitor) beginRoomHold(state, sale.id, loss.noticedMs)
-
-  const lots = listOpenLots(state, sale, untilMs)
-  const hold = { cause: 'lost_room', untilMs, lastOrdinal: state.auctions.made.auctions } as const
-  const hasFinished = extendLots(context, lots, hold, new Batch(context))
-  context.conducting = undefined
+  const hasFinished =
+    state.group.has('returning_bidders') || extendEarlierRoom(context, sale, { ...report, noticedMs })
   return { ok: true, type: 'conducted', more: !hasFinished, atMs }
-}
-
-/** A room may be spread over several servers, each of which reports its own part. */
-function addReport(known: RoomLoss | undefined, { bidders, noticedMs, serverId }: Report): RoomLoss {
-  if (known === undefined || Math.abs(noticedMs - known.noticedMs) > sameLossMs)
-    return { noticedMs, reports: [{ serverId, bidders }], heldUntilMs: known?.heldUntilMs ?? 0 }
-
-  const others = known.reports.filter((report) => report.serverId !== serverId)
-  return { ...known, reports: [...others, { serverId, bidders }] }
 }
 
 const closingRoom = message('closing room', {
@@ -100,10 +81,11 @@ const closingRoom = message('closing room', {
   lotCount: count,
   /** The people with an accepted bid in the sale, in order of id. Some of those bids are secret. */
   bidders: list(id<SubjectId>()),
-  /** A report of its loss may have this field too. */
+  /** No longer set. The field keeps its place for the last release. */
   awaitsVisitor: added(mark),
-  /** Present if a report may have `hashes` and `holdsAll` instead. */
   sellerId: added(id<SubjectId>()),
+  /** The group follows the return of a lost room by itself, so a server need not count the room again. */
+  followsReturn: added(mark),
 })
 export type ClosingRoom = ValueOf<typeof closingRoom>
 
@@ -120,7 +102,7 @@ export const closingRooms = readOfGroup({
 function listClosingRooms(state: DomainState, beforeMs: number): ClosingRoom[] {
   const { group, sales, servers } = state
   const recoveryMs = findRecoveryMs(state)
-  if (recoveryMs === 0 || sales.size === 0 || !group.has('interruptions')) return []
+  if (recoveryMs === 0 || sales.size === 0) return []
 
   const dueTimes = new Map<Sale, number>()
   for (const lot of servers.sorted().flatMap(({ running }) => running.listBefore(beforeMs))) {
@@ -128,12 +110,12 @@ function listClosingRooms(state: DomainState, beforeMs: number): ClosingRoom[] {
     if (sale !== undefined) dueTimes.set(sale, Math.min(lot.dueMs, dueTimes.get(sale) ?? beforeMs))
   }
 
-  const feature = group.has('unseen_closes') && ({ awaitsVisitor: true } as const)
+  const followsReturn = group.has('returning_bidders') || undefined
   return [...dueTimes].flatMap(([sale, dueMs]) => {
     const bidders = listBidders(state, sale)
     if (bidders.length < lostBiddersMin) return []
-    const room = { saleId: sale.id, dueMs, recoveryMs, lotCount: sale.lots.size, bidders }
-    return group.has('unreachable') ? { ...room, sellerId: sale.sellerId } : { ...room, ...feature }
+    const { id: saleId, lots, sellerId } = sale
+    return compact({ saleId, dueMs, recoveryMs, lotCount: lots.size, bidders, sellerId, followsReturn })
   })
 }
 
@@ -156,6 +138,8 @@ export const roomRecovery = readOfGroup({
     leftMs: optional(count),
     /** `untilMs` keeps moving until a bidder reaches a server. */
     awaitsVisitor: added(mark),
+    /** `untilMs` keeps moving for a while, because most of the lost bidders are missing. */
+    awaitsMissing: added(mark),
   }),
   scope: ({ saleId }) => ({ auctionId: saleId as string as AuctionId }),
   dependsOn: ({ saleId }) => [keys.sale(saleId), keys.recovery],
@@ -163,12 +147,16 @@ export const roomRecovery = readOfGroup({
   run({ state }, { saleId }) {
     const { recovery, sales } = state
     const holds = [recovery.findHold(undefined), recovery.findHold(saleId), recovery.findRoomHold(saleId)]
-    const endsMs = holds.map((hold) => hold?.untilMs ?? 0)
+    const groups = recovery.lostGroups?.filter((lost) => (lost.saleId ?? saleId) === saleId) ?? []
+    const endsMs = [...holds, ...groups.map(({ wait }) => wait)].map((wait) => wait?.untilMs ?? 0)
     const untilMs = Math.max(sales.get(saleId)?.roomLoss?.heldUntilMs ?? 0, ...endsMs)
     const leftMs = untilMs - state.group.lastAtMs
     // More than a recovery time is left only if the clock has been set back since.
     if (leftMs <= 0 || leftMs > findRecoveryMs(state)) return {}
-    const isUnseen = holds.some((hold) => hold?.stage === 'unseen')
-    return { untilMs, leftMs, ...(isUnseen && { awaitsVisitor: true }) }
+
+    if (holds.some((hold) => hold?.stage === 'lost' || hold?.stage === 'unseen'))
+      return { untilMs, leftMs, awaitsVisitor: true as const }
+    const isMissing = groups.some((lost) => findWaitLimit(state, lost) !== undefined)
+    return { untilMs, leftMs, ...(isMissing && { awaitsMissing: true as const }) }
   },
 })

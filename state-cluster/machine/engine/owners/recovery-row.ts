@@ -12,7 +12,8 @@
  *     any state ── notePostponement ──► guests are untold ── noteAnnounced ──► guests are told
  *
  * Nothing closes while it is extending. silence.ts and waits.ts detect short interruptions, and recovery.ts moves the closes.
- * long-interruption.ts does both for long ones. The row also has the holds that wait for a bidder, which unreachable.ts runs.
+ * long-interruption.ts does both for long ones. The row also has the holds that wait for a bidder, which unreachable.ts runs,
+ * and the bidders whose return lost-bidders.ts follows.
  *
  * Invariant: the row changes only through these transitions, and only a clock shift makes `untilMs` earlier.
  * Source: docs/internals/spec.md FAIR1, FAIR9 to FAIR12.
@@ -31,7 +32,7 @@ import {
   type ValueOf,
   word,
 } from '../../../../lib/wire/codec.ts'
-import { postponedChoiceMs } from '../../../../protocol/auctions/recovery.ts'
+import { longInterruptionMs, postponedChoiceMs } from '../../../../protocol/auctions/recovery.ts'
 import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
 import { type Changes, Stored } from '../../core/changes.ts'
 import { keys, type TouchedKeys } from '../../core/keys.ts'
@@ -85,12 +86,14 @@ const unreachableHold = record('unreachable hold', {
   untilMs: count,
   /** No bidder came in the first recovery time, so further time counts against no allowance. */
   wasUnseen: optional(mark),
-  /** The latest auction when the hold was `reached`. Later ones keep the times that their sellers give them. */
+  /** The latest auction that the hold covers. Absent while it covers new ones too. */
   lastOrdinal: optional(count),
+  /** The latest auction at the loss. Needs the feature `returning_bidders`. */
+  ordinalAtLoss: added(count),
 })
 export type UnreachableHold = ValueOf<typeof unreachableHold>
 
-/** The hashes of bidders who lost their connections together (lost-bidders.ts). */
+/** The hashes of bidders who lost their connections together, before the feature `returning_bidders`. */
 const lostBidders = record('lost bidders', {
   /** Present if the loss holds only this sale. */
   saleId: optional(id<SaleId>()),
@@ -104,6 +107,38 @@ const lostBidders = record('lost bidders', {
   closedId: optional(id<AuctionId>()),
 })
 export type LostBidders = ValueOf<typeof lostBidders>
+
+const returnWait = record('wait for a return', {
+  /** When the first bidder came. */
+  reachedMs: count,
+  untilMs: count,
+})
+export type ReturnWait = ValueOf<typeof returnWait>
+
+/** The bidders of one room, or of servers, who lost their connections together. lost-bidders.ts explains the stages. */
+const lostGroup = record('lost group', {
+  /** The sale whose room they are. Absent for the bidders of servers, for whom every lot waits. */
+  saleId: optional(id<SaleId>()),
+  /** The room is counted apart, and its hold covers only its sale. */
+  isApart: optional(mark),
+  stage: word({ few: 1, lost: 2, returning: 3, back: 4 }),
+  /** Their hashes. */
+  bidders: list(count),
+  lostAtMs: count,
+  /** When they were last known to be connected. */
+  seenMs: count,
+  /** Later auctions do not wait for them. */
+  lastOrdinal: count,
+  /** Present from `returning` on. */
+  wait: optional(returnWait),
+  /** A lot has closed without most of them. */
+  isTold: optional(mark),
+})
+export type LostGroup = ValueOf<typeof lostGroup>
+
+/** The first lot that closed while most of a lost group was missing. */
+const unseenClose = record('unseen close', { auctionId: id<AuctionId>(), lostAtMs: count, closedMs: count })
+type UnseenClose = ValueOf<typeof unseenClose>
 
 /** key: recovery */
 const row = record('recovery', {
@@ -124,6 +159,9 @@ const row = record('recovery', {
   holds: added(list(unreachableHold)),
   latestLossMs: added(count),
   lostBidders: added(list(lostBidders)),
+  // These need the feature `returning_bidders`.
+  lostGroups: added(list(lostGroup)),
+  unseenCloses: added(list(unseenClose)),
 })
 
 /** Auctions up to `lastOrdinal` stay open until `untilMs`. */
@@ -162,6 +200,8 @@ export class Recovery extends Stored {
   /** The latest loss that held every lot. It outlasts its hold, so that a late report from another group begins none. */
   readonly latestLossMs: number | undefined = undefined
   readonly lostBidders: readonly LostBidders[] | undefined = undefined
+  readonly lostGroups: readonly LostGroup[] | undefined = undefined
+  readonly unseenCloses: readonly UnseenClose[] | undefined = undefined
   private readonly changes: Changes
 
   constructor(changes: Changes) {
@@ -279,6 +319,19 @@ export class Recovery extends Stored {
     this.change({ lostBidders: losses.length === 0 ? undefined : losses })
   }
 
+  noteLostGroups(groups: readonly LostGroup[]): void {
+    this.change({ lostGroups: groups.length === 0 ? undefined : groups })
+  }
+
+  noteUnseenClose(close: UnseenClose): void {
+    this.change({ unseenCloses: [...this.listUnseenCloses(close.closedMs), close] })
+  }
+
+  /** Lists the closes of the last ten minutes, which leaves time to tell the operator. */
+  listUnseenCloses(atMs: number): UnseenClose[] {
+    return this.unseenCloses?.filter(({ closedMs }) => atMs - closedMs < longInterruptionMs) ?? []
+  }
+
   /** Keeps the remaining times when cluster time jumps. */
   shiftClock(fromMs: number, toMs: number): void {
     if (this.flags === 0) return
@@ -307,6 +360,17 @@ export class Recovery extends Stored {
         ...loss,
         lostAtMs: keepAge(loss.lostAtMs),
         ...(loss.untilMs !== undefined && { untilMs: shift(loss.untilMs) }),
+      })),
+      lostGroups: this.lostGroups?.map(({ wait, ...lost }) => ({
+        ...lost,
+        lostAtMs: keepAge(lost.lostAtMs),
+        seenMs: keepAge(lost.seenMs),
+        ...(wait && { wait: { reachedMs: keepAge(wait.reachedMs), untilMs: shift(wait.untilMs) } }),
+      })),
+      unseenCloses: this.unseenCloses?.map((close) => ({
+        ...close,
+        lostAtMs: keepAge(close.lostAtMs),
+        closedMs: keepAge(close.closedMs),
       })),
       departure: this.departure && {
         ...this.departure,

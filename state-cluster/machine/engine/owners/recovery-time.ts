@@ -16,6 +16,10 @@ export function findRecoveryMs({ group, house }: DomainState): number {
 /** A wait moves closes again when this much of the recovery time is left. Each renewal costs an event for each lot. */
 export const findRenewalLeadMs = (state: DomainState): number => Math.min(10_000, findRecoveryMs(state) / 2)
 
+/** The longest that lots wait for most of the lost bidders, from the first bidder on. */
+export const findReturnLimitMs = (state: DomainState): number =>
+  Math.min(state.limits.waitMsMax, state.limits.recoveriesMax * findRecoveryMs(state))
+
 /**
  * Failures have their own allowance, so that a slow server cannot use up what a lot needs after a crash. Bidders can stage a lost
  * room, so it spends the allowance of waits, and no more of that than failures get. They cannot stage the absence of every
@@ -28,10 +32,7 @@ export function findAllowanceMs(state: DomainState, auction: Auction, cause: Del
   const recoveryMs = findRecoveryMs(state)
   if (recoveryMs === 0 || cause === 'unreachable') return Number.POSITIVE_INFINITY
   if (cause === 'wait') return Math.max(0, state.limits.waitMsMax - (auction.waitedMs ?? 0))
-  if (cause === 'lost_room') {
-    const limitMs = Math.min(state.limits.waitMsMax, state.limits.recoveriesMax * recoveryMs)
-    return Math.max(0, limitMs - (auction.waitedMs ?? 0))
-  }
+  if (cause === 'lost_room') return Math.max(0, findReturnLimitMs(state) - (auction.waitedMs ?? 0))
 
   const longestMs = Math.max(recoveryMs, state.house.settings.outageExtensionMinMs)
   return Math.max(0, state.limits.recoveriesMax * longestMs - (auction.recoveredMs ?? 0))

@@ -1,13 +1,12 @@
 import { range } from 'es-toolkit'
 import { expect, it } from 'vitest'
 import { dayMs } from '../../../../protocol/auctions/recovery.ts'
-import type { GroupId, ServerId } from '../../../../protocol/ids.ts'
-import { featureNumbers } from '../../core/feature-numbers.ts'
+import type { ServerId } from '../../../../protocol/ids.ts'
 import { limits } from '../../core/limits.ts'
 import { lot, saleId } from '../../testing/room.ts'
 import { startMs } from '../../testing/sale.ts'
 import { UnreachableRoom } from '../../testing/unreachable-room.ts'
-import { closingRooms, roomRecovery } from './lost-room.ts'
+import { roomRecovery } from './lost-room.ts'
 import { ownersView } from './view.ts'
 
 // Times are in seconds from the loss. The lots are to close after 10, 15 and 20 seconds.
@@ -76,19 +75,6 @@ it('FAIR26 the hold keeps its age when the clock is shifted', () => {
   const room = new UnreachableRoom().lose().wait(100)
   room.ask({ type: 'shift_clock', toMs: startMs + 400_000 })
   expect(room.state.recovery.roomHolds).toMatchObject([{ sinceMs: startMs + 300_000 }])
-})
-
-it('FAIR26 servers ask for a hold only once its feature is on', () => {
-  const room = new UnreachableRoom()
-  const bidders = range(20).map((at) => `guest-${at}`)
-  room.enter(...bidders)
-  for (const [at, bidder] of bidders.entries()) room.accept(bidder, 1_000 * (at + 1), 'exact', lot('1'))
-  const read = () => closingRooms.run([room.group.source], { groupId: 0 as GroupId, withinMs: 60_000 })[0]
-  expect(read()).toHaveProperty('awaitsVisitor', true)
-
-  const { group } = room.state
-  group.features = group.features.filter((one) => one !== featureNumbers.unseen_closes)
-  expect(read()).not.toHaveProperty('awaitsVisitor')
 })
 
 it('FAIR26 the sale is reported after one recovery time, unless staff have dealt with it', () => {

@@ -37,7 +37,7 @@ const waitMs = 25
 export function noteHeartbeat(
   context: ApplyContext,
   server: Server,
-  { bidders, hasClients, service }: CommandOf<'conduct'>,
+  { bidders, hasClients, returned, service }: CommandOf<'conduct'>,
   gapMs: number,
 ): void {
   const { atMs, state } = context
@@ -52,6 +52,7 @@ export function noteHeartbeat(
     excusedMs: 0,
     isLate: false,
     ...(bidders && { bidders }),
+    ...(returned && state.group.has('returning_bidders') && { returned }),
   }
   server.contact = heard
   // A server reads its sockets between the reply to one heartbeat and the next, and its bids and heartbeats keep their order.
@@ -155,7 +156,8 @@ export function loseServer(context: ApplyContext, server: Server): void {
 
   // A recovery ends the wait for bidders whom another server has sent away, so they count now.
   const sentAway = state.recovery.departure?.visitors ?? []
-  addLostBidders(state, [...(contact.bidders ?? []), ...sentAway], context.atMs)
+  const hashes = [...(contact.bidders ?? []), ...sentAway]
+  addLostBidders(state, { hashes, seenMs: contact.heardMs, lostAtMs: context.atMs })
 
   // A server that fails again while clients are reconnecting may not have counted them yet.
   beginRecovery(context, contact.hasClients || contact.heardMs < state.recovery.reconnectingUntilMs)

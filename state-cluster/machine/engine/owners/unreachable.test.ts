@@ -249,17 +249,6 @@ it('FAIR24 what is due within ten minutes is reported after one recovery time', 
   expect(ownersView(house.visit().state)).not.toHaveProperty('unreachableSales')
 })
 
-it.each([
-  [9, [{ auctionId: lot('1'), lostAtMs: startMs }]],
-  [10, undefined],
-])('FAIR25 a close is reported unless half of the lost bidders are back: %i of 20', (count, closes) => {
-  const house = new UnreachableHouse().lose().wait(5).visit()
-  house.report({ returned: range(count) })
-  house.wait(60).check()
-  expect(ownersView(house.state).unseenCloses).toEqual(closes)
-  expect(house.wait(700).state.recovery.lostBidders).toBeUndefined()
-})
-
 it('FAIR26 a sale that waits when the feature is switched on keeps its ten minutes, and holds the others', () => {
   const room = new UnreachableRoom()
   addSale(room, 200)

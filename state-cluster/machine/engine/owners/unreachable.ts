@@ -7,6 +7,7 @@
  *                                                      ▼
  *     ended ◄── one recovery time ──────────────── reached ── another loss ──► lost, within the same ten minutes
  *
+ * Ten minutes after its bidders were last seen, a hold covers only the lots that existed at its loss, and ends with the last one.
  * Each heartbeat applies the stage to the lots as they are then. So a restart, a full batch and a new lot need no rule.
  * Events: auction_extended (outage), and those of a move by days.
  *
@@ -15,7 +16,7 @@
  * Source: docs/internals/fair-closes.md; docs/internals/spec.md FAIR20 to FAIR24.
  */
 import { longInterruptionMs } from '../../../../protocol/auctions/recovery.ts'
-import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
+import type { SaleId } from '../../../../protocol/ids.ts'
 import { compact } from '../../core/compact.ts'
 import type { ApplyContext, CommandOf, DomainState } from '../../core/domain.ts'
 import type { Auction } from '../auctions/auction.ts'
@@ -24,16 +25,29 @@ import { listUnseenMoves, postponeUnseen } from './long-interruption.ts'
 import type { Batch } from './outage.ts'
 import { extendLots } from './recovery.ts'
 import type { UnreachableHold } from './recovery-row.ts'
-import { findRecoveryMs, findRenewalLeadMs } from './recovery-time.ts'
-import { listUnseenRooms } from './room-holds.ts'
+import { type DelayCause, findRecoveryMs, findRenewalLeadMs } from './recovery-time.ts'
 
 const job = { name: 'recover_lots' }
 
-/** The most single items that the operator is told of by name. */
-const namedItemsMax = 20
+/** The fields of a heartbeat that are about lost bidders. */
+export type HeartbeatReport = Pick<CommandOf<'conduct'>, 'lossElsewhere' | 'returned' | 'visitedAtMs'>
 
-/** Holds one sale, or every lot if `saleId` is undefined. A loss that is already known changes nothing. */
-export function beginHold(state: DomainState, saleId: SaleId | undefined, loss: Loss): void {
+/** The lots of one sale, or of every sale, up to an ordinal. */
+interface Scope {
+  readonly saleId?: SaleId
+  readonly lastOrdinal?: number
+}
+
+/**
+ * Holds one sale, or every lot if `saleId` is undefined. A loss that is already known changes nothing. `seenMs` is when the
+ * bidders were last known to be connected.
+ */
+export function beginHold(
+  state: DomainState,
+  saleId: SaleId | undefined,
+  loss: Loss,
+  seenMs = loss.lostAtMs,
+): void {
   const { recovery } = state
   const { lostAtMs } = loss
   const earlier = recovery.findHold(saleId)
@@ -49,11 +63,15 @@ export function beginHold(state: DomainState, saleId: SaleId | undefined, loss: 
     return
   }
   const untilMs = lostAtMs + findRecoveryMs(state)
-  recovery.noteHold(compact({ saleId, stage: 'lost', sinceMs, lostAtMs, untilMs }))
+  const ordinalAtLoss = state.group.has('returning_bidders') ? state.auctions.made.auctions : undefined
+  const lastOrdinal = lostAtMs - seenMs >= longInterruptionMs ? ordinalAtLoss : undefined
+  recovery.noteHold(
+    compact({ saleId, stage: 'lost', sinceMs, lostAtMs, untilMs, lastOrdinal, ordinalAtLoss }),
+  )
 }
 
 /** Runs in each heartbeat, before anything closes. Returns false if the batch is full, which also keeps lots from closing. */
-export function followHolds(context: ApplyContext, heartbeat: CommandOf<'conduct'>, batch: Batch): boolean {
+export function followHolds(context: ApplyContext, heartbeat: HeartbeatReport, batch: Batch): boolean {
   const { atMs, state } = context
   const { recovery } = state
   adoptRoomHolds(state)
@@ -72,8 +90,9 @@ export function followHolds(context: ApplyContext, heartbeat: CommandOf<'conduct
     }
     if (hold !== before) recovery.noteHold(hold)
 
+    const cause = hold.wasUnseen ? 'unreachable' : 'lost_room'
     if (hold.stage === 'overdue') moveByDays(context, hold, before.stage !== 'overdue')
-    else if (!extendHeldLots(context, hold, batch)) hasFinished = false
+    else if (!extendCovered(context, hold, hold.untilMs, cause, batch)) hasFinished = false
   }
   return hasFinished
 }
@@ -96,6 +115,7 @@ function advanceHold(
   const recoveryMs = findRecoveryMs(state)
   if (recoveryMs === 0) return undefined
   if (hold.stage === 'reached') return atMs < hold.untilMs ? hold : undefined
+  if (hold.lastOrdinal !== undefined && !coversTimedLot(state, hold)) return undefined
 
   // The other bidders need time to follow the first.
   if (visitedAtMs > hold.lostAtMs)
@@ -103,28 +123,40 @@ function advanceHold(
       ...hold,
       stage: 'reached',
       untilMs: atMs + recoveryMs,
-      lastOrdinal: state.auctions.made.auctions,
+      lastOrdinal: hold.lastOrdinal ?? state.auctions.made.auctions,
     }
 
   const isRunningOut = hold.untilMs - atMs < findRenewalLeadMs(state)
   if (hold.stage === 'overdue' || (hold.stage === 'lost' && !isRunningOut)) return hold
 
   const endMs = hold.sinceMs + longInterruptionMs
-  if (atMs >= endMs) return { ...hold, stage: 'overdue', wasUnseen: true }
+  if (atMs >= endMs)
+    return compact({ ...hold, stage: 'overdue', wasUnseen: true, lastOrdinal: hold.ordinalAtLoss })
 
   const untilMs = Math.max(hold.untilMs, Math.min(atMs + recoveryMs, endMs))
   if (hold.stage === 'unseen' && (!isRunningOut || untilMs === hold.untilMs)) return hold
   return { ...hold, stage: 'unseen', untilMs, wasUnseen: true }
 }
 
-/** Returns false if the batch is full before the last lot. */
-function extendHeldLots(context: ApplyContext, hold: UnreachableHold, batch: Batch): boolean {
+function coversTimedLot(state: DomainState, hold: UnreachableHold): boolean {
+  for (const lot of state.auctions.all())
+    if (!lot.hasEnded && !lot.terms.isLive && covers(state, hold, lot)) return true
+  return false
+}
+
+/** Keeps the lots of a scope open until `untilMs`. Returns false if the batch is full before the last lot. */
+export function extendCovered(
+  context: ApplyContext,
+  scope: Scope,
+  untilMs: number,
+  cause: DelayCause,
+  batch: Batch,
+): boolean {
   const { state } = context
-  const { lastOrdinal = state.auctions.made.auctions, untilMs, wasUnseen } = hold
-  const lots = listDueBefore(state, hold, untilMs)
+  const { lastOrdinal = state.auctions.made.auctions } = scope
+  const lots = listDueBefore(state, scope, untilMs)
   if (lots.length === 0) return true
 
-  const cause = wasUnseen ? 'unreachable' : 'lost_room'
   return (
     context.runJob(job, () => extendLots(context, lots, { cause, untilMs, lastOrdinal }, batch)) !== false
   )
@@ -138,20 +170,16 @@ function moveByDays(context: ApplyContext, hold: UnreachableHold, hasJustEnded: 
   if (lots.length > 0) postponeUnseen(context, lots, hold.sinceMs)
 }
 
-/** Whether a hold or a lost room is about this lot. Without a `saleId`, it is about every lot. */
-export function covers(
-  { sales }: DomainState,
-  { saleId }: { readonly saleId?: SaleId },
-  lot: Auction,
-): boolean {
+export function covers({ sales }: DomainState, { lastOrdinal, saleId }: Scope, lot: Auction): boolean {
+  if (lastOrdinal !== undefined && lot.ordinal > lastOrdinal) return false
   return saleId === undefined || sales.ofLot(lot)?.id === saleId
 }
 
-function listDueBefore(state: DomainState, hold: UnreachableHold, beforeMs: number): Auction[] {
+export function listDueBefore(state: DomainState, scope: Scope, beforeMs: number): Auction[] {
   return state.servers
     .sorted()
     .flatMap(({ running }) => running.listBefore(beforeMs))
-    .filter((lot) => covers(state, hold, lot))
+    .filter((lot) => covers(state, scope, lot))
 }
 
 /** Whether a lot must not close yet. It can be overdue only because it has used up its allowance. */
@@ -163,34 +191,4 @@ export function awaitsBidder(state: DomainState, lot: Auction): boolean {
 /** The holds that no bidder has ended. */
 export function listWaitingHolds({ recovery }: DomainState): UnreachableHold[] {
   return recovery.holds?.filter(({ stage }) => stage !== 'reached') ?? []
-}
-
-/** `sinceMs` is the time of the first loss. */
-interface HeldLots {
-  readonly sales: { readonly saleId: SaleId; readonly sinceMs: number }[]
-  /** Auctions outside sales. */
-  readonly items: { readonly auctionId: AuctionId; readonly sinceMs: number }[]
-}
-
-/** Lists what is due within ten minutes, and has waited for a bidder for a whole recovery time. The operator must hear of it. */
-export function listHeldLots(state: DomainState): HeldLots {
-  const nowMs = state.group.lastAtMs
-  const sales = new Map(listUnseenRooms(state).map(({ saleId, sinceMs }) => [saleId, sinceMs]))
-  const items: HeldLots['items'] = []
-
-  for (const hold of listWaitingHolds(state)) {
-    const { lostAtMs, sinceMs, stage } = hold
-    if (nowMs - lostAtMs < findRecoveryMs(state)) continue
-
-    const horizonMs = nowMs + longInterruptionMs
-    const due =
-      stage === 'overdue' ? listUnseenMoves(state, sinceMs, horizonMs) : listDueBefore(state, hold, horizonMs)
-    for (const lot of due.sort((x, y) => x.ordinal - y.ordinal)) {
-      if (lot.terms.isLive || !covers(state, hold, lot)) continue
-      const sale = state.sales.ofLot(lot)
-      if (sale !== undefined) sales.set(sale.id, Math.min(sinceMs, sales.get(sale.id) ?? sinceMs))
-      else if (items.length < namedItemsMax) items.push({ auctionId: lot.id, sinceMs })
-    }
-  }
-  return { sales: [...sales].map(([saleId, sinceMs]) => ({ saleId, sinceMs })), items }
 }

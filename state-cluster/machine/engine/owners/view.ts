@@ -8,8 +8,8 @@ import { added, count, id, list, message, optional, type ValueOf } from '../../.
 import type { AuctionId, SaleId, ServerId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { serverStanding, service } from '../auctions/servers.ts'
+import { listHeldLots } from './held-lots.ts'
 import { longInterruption } from './recovery-row.ts'
-import { listHeldLots } from './unreachable.ts'
 import { findWaitReason } from './waits.ts'
 
 /** A server as an owner of auctions of one group. */
@@ -26,6 +26,12 @@ const ownerView = message('owner', {
 })
 export type OwnerView = ValueOf<typeof ownerView>
 
+const wait = {
+  sinceMs: count,
+  /** Present once a bidder has come: lots wait for the others until this time at most. */
+  limitMs: added(count),
+}
+
 /** Who owns a group's auctions, and who acts as its monitor. */
 export const ownersViewCodec = message('owners', {
   /** The timestamp of the last applied entry. */
@@ -40,10 +46,10 @@ export const ownersViewCodec = message('owners', {
   service: added(service),
   /** The latest one that has moved a close. */
   longInterruption: added(longInterruption),
-  /** The sales that have waited for a bidder for a whole recovery time, and when their waits began. */
-  unreachableSales: added(list(message('unreachable sale', { saleId: id<SaleId>(), sinceMs: count }))),
+  /** The sales that have waited for lost bidders for a whole recovery time, and when their waits began. */
+  unreachableSales: added(list(message('unreachable sale', { saleId: id<SaleId>(), ...wait }))),
   /** The same for the first few auctions outside sales. */
-  unreachableItems: added(list(message('unreachable item', { auctionId: id<AuctionId>(), sinceMs: count }))),
+  unreachableItems: added(list(message('unreachable item', { auctionId: id<AuctionId>(), ...wait }))),
   /** Recent losses of bidders, most of whom were still missing when the lot `auctionId` closed. */
   unseenCloses: added(list(message('unseen close', { auctionId: id<AuctionId>(), lostAtMs: count }))),
 })
@@ -56,8 +62,12 @@ export function ownersView(state: DomainState): OwnersView {
   const { monitorId, token, untilMs } = lease
   const { reconnectingUntilMs } = recovery
   const { items: unreachableItems, sales: unreachableSales } = listHeldLots(state)
-  const unseenCloses = (recovery.lostBidders ?? []).flatMap(({ closedId, lostAtMs }) =>
-    closedId === undefined ? [] : { auctionId: closedId, lostAtMs },
+  const closes = [
+    ...(recovery.lostBidders ?? []).map(({ closedId, lostAtMs }) => ({ auctionId: closedId, lostAtMs })),
+    ...recovery.listUnseenCloses(group.lastAtMs),
+  ]
+  const unseenCloses = closes.flatMap(({ auctionId, lostAtMs }) =>
+    auctionId === undefined ? [] : { auctionId, lostAtMs },
   )
   return {
     atMs: group.lastAtMs,

@@ -105,7 +105,7 @@ function judgeDeparture(context: ApplyContext, commands?: readonly Command[]): v
 
   // Without a live server nobody can arrive, and the recovery begins when one registers.
   if (state.servers.liveCount === 0) return
-  addLostBidders(state, departure.visitors ?? [], atMs)
+  addLostBidders(state, { hashes: departure.visitors ?? [], seenMs: departure.sinceMs, lostAtMs: atMs })
   beginRecovery(context, true)
   countOwnersOutages(context)
   continueRecovery(context, commands)

@@ -1,18 +1,20 @@
 import { range } from 'es-toolkit'
 import { expect, it } from 'vitest'
-import type { GroupId, ServerId } from '../../../../protocol/ids.ts'
+import type { ServerId } from '../../../../protocol/ids.ts'
+import { floorFeatures } from '../../core/features.ts'
 import { limits } from '../../core/limits.ts'
 import { lot, Room, saleId } from '../../testing/room.ts'
 import { startMs } from '../../testing/sale.ts'
 import { bySchedule } from '../auctions/commands.ts'
-import { closingRooms, roomRecovery } from './lost-room.ts'
+import { roomRecovery } from './lost-room.ts'
 
 const numbers = ['1', '2', '3']
 
-/** Its lots close after 10, 15 and 20 seconds. */
+/** Its lots close after 10, 15 and 20 seconds. The feature `returning_bidders` is off. */
 class Gala extends Room {
   constructor(within = limits) {
     super({ closesAtMs: startMs + 10_000, closesEveryMs: 5_000 }, within)
+    this.state.group.features = floorFeatures
     for (const number of numbers) this.lot(number, { durationMs: bySchedule })
   }
 
@@ -31,7 +33,7 @@ class Gala extends Room {
   }
 }
 
-it('FAIR16 a lost room gives its own sale one recovery time, in order, and no other auction', () => {
+it('FAIR26 a lost room gives its own sale one recovery time, in order, and no other auction', () => {
   const gala = new Gala()
   gala.auction('other', { durationMs: 10_000 })
   gala.lose(20)
@@ -44,7 +46,7 @@ it('FAIR16 a lost room gives its own sale one recovery time, in order, and no ot
   expect(roomRecovery.run([gala.group.source], { saleId })).toMatchObject({ untilMs: startMs + 30_000 })
 })
 
-it('FAIR16 the parts of a room add up, if different servers report them together', () => {
+it('FAIR26 the parts of a room add up, if different servers report them together', () => {
   const gala = new Gala()
   gala.lose(19, 's3')
   gala.pass(6_000)
@@ -56,7 +58,7 @@ it('FAIR16 the parts of a room add up, if different servers report them together
   expect(gala.readCloses()).toEqual([36_000, 41_000, 46_000])
 })
 
-it('FAIR16 a room that keeps vanishing adds five recovery times to the whole sale', () => {
+it('FAIR26 a room that keeps vanishing adds five recovery times to the whole sale', () => {
   const gala = new Gala()
   for (const _ of range(40)) {
     gala.lose(100)
@@ -65,24 +67,9 @@ it('FAIR16 a room that keeps vanishing adds five recovery times to the whole sal
   expect(gala.readCloses()).toEqual([160_000, 165_000, 170_000])
 })
 
-it('FAIR16 a large sale is extended in batches', () => {
+it('FAIR26 a large sale is extended in batches', () => {
   const gala = new Gala({ ...limits, conductBatchMax: 1, movedLotsMax: 1 })
   expect(gala.lose(20)).toMatchObject({ more: true })
   expect(gala.lose(20)).toMatchObject({ more: false })
   expect(Math.min(...gala.readCloses())).toBe(30_000)
-})
-
-it('FAIR17 a room is the people with an accepted bid in a sale that closes soon', () => {
-  const gala = new Gala()
-  const read = (withinMs: number) =>
-    closingRooms.run([gala.group.source], { groupId: 0 as GroupId, withinMs })
-  const bidders = range(10, 30).map((at) => `guest-${at}`)
-  gala.enter('onlooker', ...bidders)
-  gala.auction('other')
-  gala.accept('onlooker', 1_000, 'exact', 'other')
-  expect(read(60_000)).toEqual([])
-
-  for (const [at, bidder] of bidders.entries()) gala.accept(bidder, 1_000 * (at + 1), 'exact', lot('3'))
-  expect(read(60_000)).toMatchObject([{ saleId, dueMs: startMs + 10_000, bidders }])
-  expect(read(5_000)).toEqual([])
 })

@@ -1,0 +1,124 @@
+/**
+ * Before the feature `returning_bidders`, lots did not wait for most of the lost bidders. The group only followed their return,
+ * to tell the operator of a close without them. lost-bidders.ts replaces this.
+ *
+ * Source: docs/internals/spec.md FAIR26.
+ */
+import { longInterruptionMs } from '../../../../protocol/auctions/recovery.ts'
+import type { SaleId } from '../../../../protocol/ids.ts'
+import { isPractice } from '../../../../protocol/sales/practice.ts'
+import { compact } from '../../core/compact.ts'
+import type { ApplyContext, DomainState } from '../../core/domain.ts'
+import type { Auction } from '../auctions/auction.ts'
+import { type Conducted, followedBiddersMax, lostBiddersMin, sameLossMs } from './commands.ts'
+import type { LostBidders, LostGroup } from './recovery-row.ts'
+import { beginHold, covers, listWaitingHolds } from './unreachable.ts'
+
+const isRoom = ({ bidders }: LostBidders): boolean => bidders.length >= lostBiddersMin
+
+/** With a `saleId`, the loss holds only that sale. A repeated call changes nothing. */
+export function addEarlierLoss(
+  state: DomainState,
+  hashes: readonly number[],
+  lostAtMs: number,
+  saleId?: SaleId,
+): void {
+  if (!state.group.has('unreachable')) return
+  const { lostBidders = [] } = state.recovery
+  // Heartbeats forget a small loss. If it is still there, no server has run since, and the last one counts only now.
+  const known = lostBidders.find(
+    (one) => one.saleId === saleId && (!isRoom(one) || Math.abs(lostAtMs - one.lostAtMs) <= sameLossMs),
+  )
+  const before: LostBidders = known ?? compact({ saleId, lostAtMs, bidders: [], missing: [] })
+
+  const bidders = [...new Set([...before.bidders, ...hashes])].slice(0, followedBiddersMax)
+  const missing = [...before.missing, ...bidders.slice(before.bidders.length)]
+  const loss = { ...before, lostAtMs: Math.max(before.lostAtMs, lostAtMs), bidders, missing }
+  state.recovery.noteLostBidders([...lostBidders.filter((one) => one !== known), loss])
+  if (isRoom(loss)) beginHold(state, saleId, { sinceMs: lostAtMs, lostAtMs })
+}
+
+/** Runs in each heartbeat, after `followHolds`. `returned` are the missing bidders who have reached that server. */
+export function followEarlierLosses(context: ApplyContext, returned: readonly number[] = []): void {
+  const { recovery } = context.state
+  if (recovery.lostBidders === undefined) return
+
+  const returnedSet = new Set(returned)
+  const losses = recovery.lostBidders.map((loss) => followLoss(context, loss, returnedSet))
+  if (losses.some((loss, at) => loss !== recovery.lostBidders?.[at]))
+    recovery.noteLostBidders(losses.filter((loss) => loss !== undefined))
+}
+
+/** Returns `undefined` once the loss can be forgotten. */
+function followLoss(
+  { atMs, state }: ApplyContext,
+  loss: LostBidders,
+  returned: ReadonlySet<number>,
+): LostBidders | undefined {
+  if (!isRoom(loss)) return atMs - loss.lostAtMs <= sameLossMs ? loss : undefined
+  if (loss.untilMs !== undefined && atMs >= loss.untilMs) return undefined
+  if (loss.closedId !== undefined) return loss
+
+  const missing = loss.missing.filter((bidder) => !returned.has(bidder))
+  if (missing.length <= loss.bidders.length / 2) return undefined
+
+  if (loss.untilMs === undefined && listWaitingHolds(state).length === 0)
+    return { ...loss, missing, untilMs: atMs + longInterruptionMs }
+  return missing.length < loss.missing.length ? { ...loss, missing } : loss
+}
+
+const listFollowed = ({ recovery }: DomainState): LostBidders[] =>
+  recovery.lostBidders?.filter((loss) => isRoom(loss) && loss.closedId === undefined) ?? []
+
+/** Call when a lot closes at its deadline. The operator is told if most of a lost room is still missing. */
+export function noteEarlierClose({ atMs, state }: ApplyContext, lot: Auction): void {
+  const { lostBidders } = state.recovery
+  if (lostBidders === undefined || isPractice(lot.id)) return
+  const unseen = listFollowed(state).filter((loss) => covers(state, loss, lot))
+  if (unseen.length === 0) return
+
+  const closed = { closedId: lot.id, untilMs: atMs + longInterruptionMs }
+  state.recovery.noteLostBidders(
+    lostBidders.map((loss) => (unseen.includes(loss) ? { ...loss, ...closed } : loss)),
+  )
+}
+
+/** The bidders whose return servers should report. */
+export function findEarlierMissing(state: DomainState): Conducted['missing'] {
+  const losses = listFollowed(state)
+  if (losses.length === 0) return undefined
+  return {
+    lostAtMs: Math.max(...losses.map(({ lostAtMs }) => lostAtMs)),
+    bidders: [...new Set(losses.flatMap(({ missing }) => missing))],
+  }
+}
+
+/**
+ * Hands the running waits to the present rules. A hold did not note which lots existed at its loss, so it keeps those that exist
+ * at the switch. A loss did not note whose room it was, so it keeps the lots of its hold.
+ */
+export function adoptEarlierWaits(state: DomainState): void {
+  const { recovery } = state
+  const lastOrdinal = state.auctions.made.auctions
+  for (const hold of recovery.holds ?? [])
+    if (hold.ordinalAtLoss === undefined)
+      recovery.noteHold({
+        ...hold,
+        ordinalAtLoss: lastOrdinal,
+        ...(hold.stage === 'overdue' && { lastOrdinal }),
+      })
+
+  if (recovery.lostBidders === undefined) return
+  const adopted = listFollowed(state).map(
+    ({ bidders, lostAtMs, saleId }): LostGroup => ({
+      ...(saleId !== undefined && { saleId, isApart: true }),
+      stage: 'lost',
+      bidders,
+      lostAtMs,
+      seenMs: lostAtMs,
+      lastOrdinal,
+    }),
+  )
+  recovery.noteLostGroups([...adopted, ...(recovery.lostGroups ?? [])])
+  recovery.noteLostBidders([])
+}
