@@ -28,7 +28,7 @@ test.runIf(hasChromium())(
     await page.goto(`${house.server.url}/#/sign-in/${token}`)
     await waitForText(page, 'You are signed in.')
     await page.goto(`${house.server.url}/#/manage/${id}/evening`)
-    await waitForText(page, 'Closing next')
+    await page.getByRole('button', { name: 'Extend' }).waitFor()
     expect(await page.getByText('Closing is delayed').count()).toBe(0)
 
     const groupId = 0 as GroupId
@@ -42,7 +42,8 @@ test.runIf(hasChromium())(
       await cluster.propose(groupId, { type: 'conduct', serverId, epoch: 1, service })
       await waitForText(page, words)
     }
-    for (const name of ['Close now', 'Extend everything']) await page.getByRole('button', { name }).waitFor()
+    for (const name of ['Extend', 'Pause', 'More actions for Bidding'])
+      await page.getByRole('button', { name }).waitFor()
     await keepScreenshot(page, 'delayed-close')
 
     const report = (fields: object) =>

@@ -108,7 +108,7 @@ test.runIf(here)('the panels go from a spreadsheet to a corrected bill', async (
   await findButton(page, 'Save').click()
   await page.waitForURL(/auction/)
   await page.goto(`${house.url}/#/manage/${id}/evening`)
-  await look(page, '$5 each ($100 for 20)', 'without-bids')
+  await look(page, 'Tell the room', 'without-bids')
 
   await admitDealer(id)
   const phone = await signIn(await tokenFor(house, 'ann', 'bidder'), screens.phone)

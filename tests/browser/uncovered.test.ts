@@ -143,6 +143,7 @@ describe.runIf(here).each([
     const staffPages = {
       office: 'office',
       catalogue: `manage/${timed}/catalogue`,
+      run: `manage/${timed}/evening`,
       desk: `desk/${live}`,
     }
     for (const [name, address] of Object.entries(staffPages)) await expectNothingHidden(staff, name, address)

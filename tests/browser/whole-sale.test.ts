@@ -5,7 +5,14 @@ import type { InvoicesBody } from '../../protocol/office/billing/invoices.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
-import { findButton, findLink, findPanel, submitDialog, waitForText } from '../support/journey.ts'
+import {
+  findButton,
+  findLink,
+  findPanel,
+  pressInMore,
+  submitDialog,
+  waitForText,
+} from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { keepScreenshot } from '../support/screenshots.ts'
 import { keepSignedInPages } from '../support/signed-in-pages.ts'
@@ -69,15 +76,15 @@ test.runIf(here)(
     await findLink(page, 'Run the sale').click()
     await findButton(page, 'Pause').click()
     await waitForText(phone.locator('.sale-cover'), 'Paused')
-    await waitForText(page, 'Bidding is paused.')
+    await waitForText(page, 'Each lot keeps the time that it had left')
     await expectAccessible(page, 'paused')
     await findButton(page, 'Resume').click()
     await findButton(page, 'Pause').waitFor()
-    await findButton(page, 'Close now').click()
+    await pressInMore(page, 'Close now', 'Bidding')
     await findButton(page, 'Close the lots').click()
     await waitForText(phone, 'Sale ended')
 
-    await findButton(page, 'Undo the close').click()
+    await pressInMore(page, 'Undo the close', 'Bidding')
     await findButton(page, 'Reopen the lots').waitFor()
     await expectAccessible(page, 'reopen')
     await submitDialog(page, { 'Reason for the change': 'The Wi-Fi failed' }, 'Reopen the lots')

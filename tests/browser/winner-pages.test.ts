@@ -100,6 +100,8 @@ describe.runIf(hasChromium())('from the first bid to the card page', () => {
     await ann.placeBid({ auctionId: `${saleId}:2`, amount: 15_000 })
     await go(phone, `auction/${saleId}:2`)
     const office = await open(house.operatorToken(), `manage/${saleId}/evening`)
+    await waitForText(office, '1 leader gets no alerts')
+    await findButton(office, 'See who').click()
     await waitForText(office, 'Leads lots 1, 2')
     await keepScreenshot(office, 'winner/unreached', { fullPage: true })
     expect(await prompt.count()).toBe(0)

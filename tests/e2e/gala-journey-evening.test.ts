@@ -11,7 +11,6 @@ import {
   findPanel,
   findRow,
   installMartillo,
-  isPhone,
   Journey,
   nextWeek,
   openFold,
@@ -102,11 +101,11 @@ describe.runIf(hasChromium())('gala-evening', () => {
   }
 
   async function closeSection(title: string): Promise<void> {
-    if (isPhone(organiser)) await openMore(organiser, title)
+    await openMore(organiser, title)
     await findButton(findPanel(organiser, title), 'Close now').click()
     await waitForText(organiser.getByRole('dialog'), 'Lots to close: 2.')
     await findButton(organiser, 'Close the lots').click()
-    await waitForText(findPanel(organiser, title), 'Bidding is over')
+    await waitForText(findPanel(organiser, title), 'Bidding has ended')
   }
 
   step('1. the wine table closes at eight, the rest at nine, and five lots are for the stage', async () => {
@@ -217,8 +216,8 @@ describe.runIf(hasChromium())('gala-evening', () => {
   })
 
   step('4. the wine table is extended and closed alone', async () => {
-    await waitForText(findPanel(organiser, 'Closing next').getByRole('listitem').first(), 'Case of Rioja')
-    await waitForText(findPanel(organiser, 'Lots without a bid'), 'Magnum')
+    await waitForText(findPanel(organiser, 'Most bids'), 'Case of Rioja')
+    await waitForText(findPanel(organiser, 'Needs you'), /lots? ha(s|ve) no bid/)
     await ben.goto(saleAddress)
     await findButton(findPanel(organiser, 'Wine table'), 'Extend').click()
     await submitDialog(organiser, {}, 'Extend the lots')
@@ -234,7 +233,7 @@ describe.runIf(hasChromium())('gala-evening', () => {
     await findButton(organiser, 'Current lot').click()
     await organiser.setViewportSize({ width: 1280, height: 800 })
     await journey.screenshot(organiser, 'run-the-sale')
-    await findLink(findPanel(organiser, 'On stage'), 'Desk').click()
+    await findLink(findPanel(organiser, 'On stage'), 'Open the desk').click()
     for (const [at, title] of liveTitles.entries()) {
       await findButton(organiser, `Open lot ${5 + at}`).waitFor()
       await organiser.keyboard.type(`n${hammerDollars[at]}r`)

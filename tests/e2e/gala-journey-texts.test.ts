@@ -12,6 +12,7 @@ import {
   nextWeek,
   openOfficeTab,
   openSaleTab,
+  pressInMore,
   readSaleAddress,
   submitDialog,
   toCsvFile,
@@ -179,7 +180,7 @@ describe.runIf(hasChromium())('gala-texts', () => {
 
   step('6. she wins, and reaches the card page in two taps, although staff have issued nothing', async () => {
     await openSale('Run the sale')
-    await findButton(organiser, 'Close now').click()
+    await pressInMore(organiser, 'Close now', 'Bidding')
     await findButton(organiser, 'Close the lots').click()
     const won = await twilio.next(numbers.maya)
     expect(won.body).toContain('You won lot 1 (Spa day) for $50.00. Pay: ')

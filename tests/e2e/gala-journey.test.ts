@@ -29,6 +29,7 @@ import {
   openOfficeTab,
   openPerson,
   openSaleTab,
+  pressInMore,
   readSaleAddress,
   submitDialog,
   toCsvFile,
@@ -507,7 +508,7 @@ describe
     step('10. the lots close, and each winner gets one invoice', async () => {
       await openLot(phone, 'Spa day')
       await openSale(organiser, 'Run the sale')
-      await findButton(organiser, 'Close now').click()
+      await pressInMore(organiser, 'Close now', 'Bidding')
       await findButton(organiser, 'Close the lots').click()
       await waitForText(organiser, 'Bidding has ended.')
       await waitForText(phone, /You won/)

@@ -18,6 +18,7 @@ import {
   nextWeek,
   openOfficeTab,
   openSaleTab,
+  pressInMore,
   readSaleAddress,
   submitDialog,
   waitForText,
@@ -244,7 +245,7 @@ describe.runIf(process.platform === 'linux' && hasChromium() && hasPebble() && h
 
     step('5. the winner pays from the mailed link', async () => {
       await openSale('Run the sale')
-      await findButton(operator, 'Close now').click()
+      await pressInMore(operator, 'Close now', 'Bidding')
       await findButton(operator, 'Close the lots').click()
       await waitForText(guest, /You won/)
       await openSale('Invoices')

@@ -277,7 +277,7 @@ describe.runIf(hasChromium())('saleroom', () => {
       .toMatch(/chair 12.*12A.*carriage clock.*chair 13/s)
     await journey.screenshot(manager, 'late-lot')
     await openSaleTab(manager, 'Run the sale')
-    await findButton(manager, 'Close the remaining lots').click()
+    await pressInMore(manager, 'Close the remaining lots', 'Bidding')
     await waitForText(manager, 'This sale has not started.')
   })
 
@@ -495,7 +495,7 @@ describe.runIf(hasChromium())('saleroom', () => {
     await journey.screenshot(clerk, 'paper-results')
     await clerk.close()
     await openSaleTab(manager, 'Run the sale')
-    await findButton(manager, 'Close the remaining lots').click()
+    await pressInMore(manager, 'Close the remaining lots', 'Bidding')
     await waitForText(manager, 'Lots not yet called: 186.')
     await findButton(manager, 'Close the lots').click()
     await manager.getByText('Close the remaining lots').waitFor({ state: 'detached' })

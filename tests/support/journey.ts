@@ -58,9 +58,9 @@ const saleGroups: MenuGroups = { Money: ['Totals', 'Results', 'Invoices', 'Lette
 export const openMore = (within: Page | Locator, about?: string): Promise<void> =>
   findButton(within, about === undefined ? 'More actions' : `More actions for ${about}`).click()
 
-/** Presses a button in the page's "More" menu. */
-export async function pressInMore(page: Page, name: string | RegExp): Promise<void> {
-  await openMore(page)
+/** Presses a button in the page's "More" menu, or in that of the record `about`. */
+export async function pressInMore(page: Page, name: string | RegExp, about?: string): Promise<void> {
+  await openMore(page, about)
   await findButton(page.locator('.menu.is-open'), name).click()
 }
 

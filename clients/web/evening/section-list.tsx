@@ -15,7 +15,7 @@ import { type Live, useLive } from '../base/ui/use-live.ts'
 const soonMs = 12 * 3_600_000
 
 /** Leaves out the date of a time that is near, and then also the zone if the reader's clock agrees with it. */
-function describeTime(atMs: number, nowMs: number, timeZone?: string): string {
+export function describeTime(atMs: number, nowMs: number, timeZone?: string): string {
   if (Math.abs(atMs - nowMs) > soonMs) return momentInWords(atMs, timeZone)
   const isSameClock = momentInWords(atMs, timeZone, 'minute') === momentInWords(atMs, undefined, 'minute')
   return momentInWords(atMs, timeZone, isSameClock ? 'minute' : 'zonedMinute')

@@ -12,7 +12,6 @@ import { apiOf } from '../../core/api/index.ts'
 import { t } from '../base/text.ts'
 import { useLive } from '../base/ui/use-live.ts'
 import { tGuests } from '../staff/house-words.ts'
-import { Panel } from '../staff/parts.tsx'
 import { PersonLink } from '../staff/person-link.tsx'
 import { describeTexts } from './text-words.ts'
 import './unreached.css'
@@ -36,7 +35,7 @@ const headings = {
   RECEIPT: (count: number) => t`Buyers whose receipts cannot be e-mailed: ${count}`,
 }
 
-const useUnreached = (id: string, kind: MailingKind): UnreachedBody | undefined =>
+export const useUnreached = (id: string, kind: MailingKind): UnreachedBody | undefined =>
   useLive((http) => apiOf(http).listUnreached({ id, query: { kind } }), [id, kind]).data
 
 interface ListProps {
@@ -113,7 +112,7 @@ export function UnreachedBidders({ saleId }: { readonly saleId: string }): JSX.E
   if (total === 0) return null
   const leaders = unreached.filter(({ leads }) => leads?.length).length
   return (
-    <Panel title={t`Who we cannot reach`}>
+    <div class="stack">
       {unreached.length === 0 ? (
         <p>{t`Every bidder gets alerts.`}</p>
       ) : (
@@ -122,6 +121,6 @@ export function UnreachedBidders({ saleId }: { readonly saleId: string }): JSX.E
           <UnreachedList people={unreached} saleId={saleId} />
         </>
       )}
-    </Panel>
+    </div>
   )
 }

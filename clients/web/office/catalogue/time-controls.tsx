@@ -26,8 +26,10 @@ interface TimeProps {
   readonly zone: string
   readonly section?: string
   readonly onlyExtends?: boolean
-  /** More buttons. */
+  /** The main action, which takes the place of "Extend". */
   readonly children?: ComponentChildren
+  /** More entries for the menu. */
+  readonly more?: ComponentChildren
 }
 
 type DialogProps = CatalogueDialogProps & { readonly section: string | undefined }
@@ -45,8 +47,9 @@ export function TimeControls(props: TimeProps): JSX.Element | false {
   const openExtend = () => open((seen) => <ExtendDialog {...seen} section={section} />)
   const openReopen = () => open((seen) => <ReopenDialog {...seen} section={section} />)
   const send = (action: 'pause' | 'resume') => () => changeSale(app, sale, action)
+  const isWhole = !section && (props.onlyExtends || sale.sections !== undefined)
   const extend = timed.some((view) => !isEnded(view)) && (
-    <ActionButton label={section ? t`Extend` : t`Extend everything`} onPress={openExtend} />
+    <ActionButton label={isWhole ? t`Extend everything` : t`Extend`} onPress={openExtend} />
   )
   if (props.onlyExtends) return extend
 
@@ -62,26 +65,22 @@ export function TimeControls(props: TimeProps): JSX.Element | false {
       )}
     </>
   )
+  const mayResume = isPaused && !section
+  const hasOtherMainAction = mayResume || Boolean(props.children)
   return (
-    <>
-      {isPaused && !section && (
-        <p
-          class="office-warning"
-          role="status"
-        >{t`Bidding is paused. Each lot keeps the time that it had left.`}</p>
+    <div class="actions">
+      {mayResume && <ActionButton label={t`Resume`} onPress={send('resume')} />}
+      {props.children}
+      {!hasOtherMainAction && extend}
+      {!isPaused && !section && lots.some(({ view }) => view.status === 'open') && (
+        <ActionButton label={t`Pause`} onPress={send('pause')} />
       )}
-      <div class="actions">
-        {props.children}
-        {extend}
-        {isPaused && !section && (
-          <ActionButton class="button button-primary" label={t`Resume`} onPress={send('resume')} />
-        )}
-        {!isPaused && timed.some(({ status }) => status === 'open') && !section && (
-          <ActionButton label={t`Pause`} onPress={send('pause')} />
-        )}
-        <Menu about={sale.sections?.find(({ id }) => id === section)?.title ?? t`Bidding`} beside={closing} />
-      </div>
-    </>
+      <Menu about={section ? nameSection(sale, section) : t`Bidding`}>
+        {hasOtherMainAction && extend}
+        {closing}
+        {props.more}
+      </Menu>
+    </div>
   )
 }
 

@@ -1,5 +1,5 @@
-/** The panels that make an announcement and switch the projector. */
-import { useSignal } from '@preact/signals'
+/** The panel that makes an announcement and switches the projector. */
+import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { announcementLengthMax } from '../../../../protocol/limits.ts'
@@ -11,6 +11,7 @@ import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
+import { Icon } from '../../base/ui/icon.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
 import { useAnnouncement } from '../../evening/announcement-bar.tsx'
 import { nameTotal, tGuests } from '../../staff/house-words.ts'
@@ -18,7 +19,13 @@ import { Panel } from '../../staff/parts.tsx'
 import { useHasMail } from '../mail-sending.tsx'
 import { Unreached } from '../unreached.tsx'
 
-export function RoomControls({ saleId }: { readonly saleId: SaleId }): JSX.Element {
+interface RoomControlsProps {
+  readonly saleId: SaleId
+  /** The announcement that is being written. */
+  readonly text: Signal<string>
+}
+
+export function RoomControls({ saleId, text }: RoomControlsProps): JSX.Element {
   const { http, say } = useApp()
   const evening = useLive((http) => apiOf(http).showEvening({ id: saleId }), [saleId]).data
   const screens = [
@@ -31,46 +38,42 @@ export function RoomControls({ saleId }: { readonly saleId: SaleId }): JSX.Eleme
       .switchProjector({ id: saleId, body: { screen } })
       .catch((error: unknown) => say(messageOf(error), 'bad'))
   return (
-    <>
-      <Announce saleId={saleId} evening={evening} practice={isPractice(saleId)} />
-      <Panel title={t`Projector`}>
-        <div class="actions">
-          <fieldset class="segments" aria-label={t`The projector shows`}>
-            {screens.map(([screen, label]) => (
-              <button
-                key={screen}
-                type="button"
-                class="segment"
-                aria-pressed={evening?.projector === screen}
-                onClick={switchTo(screen)}
-              >
-                {label}
-              </button>
-            ))}
-          </fieldset>
-          <a
-            class="button"
-            href={hashOf({ page: 'projector', id: saleId })}
-            target="_blank"
-            rel="noopener"
-          >{t`Open the projector`}</a>
-        </div>
-      </Panel>
-    </>
+    <Panel title={t`Tell everyone`}>
+      <Announce saleId={saleId} text={text} evening={evening} practice={isPractice(saleId)} />
+      <div class="run-projector">
+        <h2>{t`Projector`}</h2>
+        <a href={hashOf({ page: 'projector', id: saleId })} target="_blank" rel="noopener">
+          {t`Open the projector`}
+          <Icon name="next" />
+        </a>
+        <fieldset class="segments" aria-label={t`The projector shows`}>
+          {screens.map(([screen, label]) => (
+            <button
+              key={screen}
+              type="button"
+              class="segment"
+              aria-pressed={evening?.projector === screen}
+              onClick={switchTo(screen)}
+            >
+              {label}
+            </button>
+          ))}
+        </fieldset>
+      </div>
+    </Panel>
   )
 }
 
 function Announce({
   saleId,
+  text,
   evening,
   practice,
-}: {
+}: RoomControlsProps & {
   readonly practice: boolean
-  readonly saleId: string
   readonly evening: EveningBody | undefined
 }): JSX.Element {
   const app = useApp()
-  const text = useSignal('')
   const byMail = useSignal(false)
   const wasMailed = useSignal(false)
   const shown = useAnnouncement(evening)
@@ -87,7 +90,7 @@ function Announce({
     byMail.value = false
   }
   return (
-    <Panel title={t`Tell everyone`}>
+    <>
       {shown && (
         <div class="actions" role="status">
           <p class="office-name">{t`On screen now: ${shown.text}`}</p>
@@ -108,6 +111,6 @@ function Announce({
         {hasMail && <Checkbox label={t`Also send it by e-mail`} checked={byMail} />}
       </Form>
       {(byMail.value || wasMailed.value) && <Unreached saleId={saleId} kind="ANNOUNCEMENT" />}
-    </Panel>
+    </>
   )
 }

@@ -16,7 +16,7 @@ import { Panel } from '../../staff/parts.tsx'
 import { Permitted } from '../../staff/permissions.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
 import { Table } from '../../staff/table.tsx'
-import { DoorSummary } from '../door/summary.tsx'
+import { WaitingPanel } from '../door/summary.tsx'
 import { SaleFrame } from '../frame/sale-frame.tsx'
 import { Offerings } from './offerings.tsx'
 import { PledgeEntry } from './pledge-entry.tsx'
@@ -51,9 +51,7 @@ export function GivingPage({ saleId }: { readonly saleId: string }): JSX.Element
                 </div>
               ))}
             </dl>
-            {pledges.some(({ status }) => status === 'waiting') && (
-              <DoorSummary saleId={saleId} hidesArrivals />
-            )}
+            {pledges.some(({ status }) => status === 'waiting') && <WaitingPanel saleId={saleId} />}
             <PledgeEntry saleId={saleId} giving={giving} />
             <Permitted to="giving.edit">
               <Offerings saleId={saleId} giving={giving} />
