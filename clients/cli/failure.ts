@@ -40,7 +40,8 @@ export function usageFailure(message: string): CliFailure {
 const advice: Readonly<Partial<Record<ProblemCode | RejectionCode, string>>> = {
   auction_not_found: 'list auctions: martillo auction list',
   token_missing: "use --token, or --data with the server's data folder",
-  token_invalid: "use --data with the running server's data folder, which is ./demo-data for a demo; or get a new token: martillo buyer add, or martillo token",
+  token_invalid:
+    "use --data with the running server's data folder, which is ./demo-data for a demo; or get a new token: martillo buyer add, or martillo token",
   role_missing: 'get a token with that role: martillo token --role ROLE --subject NAME',
   not_the_seller: "use the seller's token, or --data with the server's data folder",
   not_a_bidder: 'get a bidder token: martillo buyer add --name NAME',

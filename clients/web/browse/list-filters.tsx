@@ -6,6 +6,7 @@ import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Icon } from '../base/ui/icon.tsx'
 import './list.css'
+import '../base/ui/segments.css'
 
 export const currentLots: ListFilter = { status: 'open' }
 

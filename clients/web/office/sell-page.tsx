@@ -26,6 +26,7 @@ import { listCurrencies, PageHead } from '../staff/parts.tsx'
 import { Section } from './catalogue/form-parts.tsx'
 import { PictureList } from './catalogue/picture-list.tsx'
 import { freshFields, readSellForm, type SellFields, type SellFormat, sellFormats } from './sell-form.ts'
+import './sell-page.css'
 
 const formatNames: Readonly<Record<SellFormat, string>> = {
   english: t`Rising bids`,

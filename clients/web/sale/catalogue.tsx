@@ -22,6 +22,7 @@ import { useShared } from '../base/ui/use-shared.ts'
 import { VirtualList, type VirtualListHandle } from '../base/ui/virtual-list.tsx'
 import { buildQuery, type Choices, readChoices, writeChoices } from './catalogue-filters.ts'
 import type { ShownLots } from './shown-lots.ts'
+import '../base/ui/segments.css'
 
 /** Keys that follow each other faster than this share one search. */
 const typingPauseMs = 120

@@ -10,6 +10,7 @@ import uPlot from 'uplot'
 import { t } from '../text.ts'
 import { momentInWords } from '../words.ts'
 import { blankRepeats, wholeSteps } from './chart-ticks.ts'
+import './chart.css'
 
 const dayS = 86_400
 

@@ -7,6 +7,7 @@
  */
 import type { ComponentChildren, JSX, Ref } from 'preact'
 import { useImperativeHandle, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
+import './virtual-list.css'
 
 /** Rows kept above and below the screen. */
 const spareRows = 3

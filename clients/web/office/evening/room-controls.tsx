@@ -18,6 +18,7 @@ import { nameTotal, tGuests } from '../../staff/house-words.ts'
 import { Panel } from '../../staff/parts.tsx'
 import { useHasMail } from '../mail-sending.tsx'
 import { Unreached } from '../unreached.tsx'
+import '../../base/ui/segments.css'
 
 interface RoomControlsProps {
   readonly saleId: SaleId
