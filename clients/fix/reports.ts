@@ -10,29 +10,10 @@
 import { type RejectionCode, rejections } from '../../protocol/rejection-codes.ts'
 import type { StreamEventBody } from '../../protocol/socket/server-frames.ts'
 import { type Field, timestamp } from './message.ts'
+import type { EndedOrder, OrderFacts } from './order-facts.ts'
 import { averageText, priceText } from './prices.ts'
 import type { RequestLog } from './request-log.ts'
 import { ordRejReason, tag, type } from './tags.ts'
-
-/** The state of an open order. */
-export interface OrderFacts {
-  readonly number: number
-  readonly orderId: number
-  readonly bookId: string
-  readonly side: 'buy' | 'sell'
-  /** The number of the request whose ClOrdID the order has now: its own, or that of its last replacement. */
-  readonly name: number
-  readonly price: number
-  readonly quantity: number
-  readonly filled: number
-  /** The total price of the filled lots, in minor units. */
-  readonly paid: number
-}
-
-/** An order as it was when it ended. `status` is its OrdStatus (39): filled, cancelled or expired. */
-export interface EndedOrder extends OrderFacts {
-  readonly status: '2' | '4' | 'C'
-}
 
 export type OrderEvent = Extract<StreamEventBody, { readonly number: number; readonly bookId: string }>
 

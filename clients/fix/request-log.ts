@@ -6,7 +6,7 @@
  */
 import type { Side, TimeInForce } from '../../protocol/exchange/exchange.ts'
 import { readWholeNumber } from './message.ts'
-import type { EndedOrder } from './reports.ts'
+import type { EndedOrder } from './order-facts.ts'
 
 /** The terms of an order that a replacement cannot change. */
 export interface FixedTerms {

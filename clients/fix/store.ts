@@ -32,7 +32,7 @@ import { dirname, join } from 'node:path'
 import { syncFolder } from '../../lib/runtime/sync-path.ts'
 import type { Field } from './message.ts'
 import type { Block } from './numbers.ts'
-import type { EndedOrder, OrderFacts } from './reports.ts'
+import type { EndedOrder, OrderFacts } from './order-facts.ts'
 import { type NumberedRequest, RequestLog } from './request-log.ts'
 
 export interface Checkpoint {

@@ -8,8 +8,9 @@
 import type { Account } from './account.ts'
 import { MarketData, type MarketDataParts } from './market-data.ts'
 import type { Field, FixMessage } from './message.ts'
+import type { OrderFacts } from './order-facts.ts'
 import { OrderQueue, type OrderQueueParts } from './order-queue.ts'
-import { type OrderFacts, orderReject } from './reports.ts'
+import { orderReject } from './reports.ts'
 import { readSide } from './requests.ts'
 import { ordRejReason, tag, type } from './tags.ts'
 
