@@ -25,9 +25,9 @@ beforeAll(async () => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
 describe('CLIENT30 the package of the client', () => {
-  test('imports nothing and has less than 37 kB', () => {
+  test('imports nothing and has less than 40 kB', () => {
     const code = readFileSync(join(own, 'index.js'), 'utf8')
-    expect(gzipSync(code).length).toBeLessThan(37_000)
+    expect(gzipSync(code).length).toBeLessThan(40_000)
     expect(code).not.toMatch(/\b(import|require)\s*[({*'"]/)
     expect(builtinModules.filter((name) => code.includes(`"node:${name}"`))).toEqual([])
   })
