@@ -2,7 +2,7 @@
 
 interface LotCounts {
   readonly count: number
-  /** A server of release 0.11.0 does not count them. */
+  /** Absent if 0. */
   readonly withdrawn?: number
 }
 

@@ -10,6 +10,9 @@ import type { NodePorts } from './node.ts'
 import { setAsideInFolder } from './set-aside.ts'
 import { hashesOf, NodeBench, type TestMembers } from './testing/nodes.ts'
 
+// Without a floor, a test can write the log of a release that lacked `agreed_incidents`.
+vi.mock('../../lib/wire/oldest-peer.ts', () => ({ oldestPeer: { release: '0.0.1', feature: 0 } }))
+
 const group = 0 as GroupId
 const patiently = { timeout: 60_000 }
 const poison = placeBid(50, 0)

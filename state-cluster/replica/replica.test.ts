@@ -145,7 +145,7 @@ describe('replica of a house that was restored or recovered', () => {
       const { timeline, timelineEpoch } = (all[0] as (typeof all)[0]).house
       expect([timeline, timelineEpoch > 0]).toEqual(['b', true])
       const types = timelineCommands(bench, leader.replica.status().appliedIndex)
-      expect(types[0], `seed ${seed}`).toBe('begin_timeline')
+      expect(types.slice(0, 3), `seed ${seed}`).toEqual(['configure_house', 'open_ledger', 'begin_timeline'])
     }
   })
 })

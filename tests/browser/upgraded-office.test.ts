@@ -6,15 +6,15 @@ import { hasChromium, openChromium } from '../support/browser.ts'
 import { findButton, findLink, toCsvFile, waitForText } from '../support/journey.ts'
 import { refuseWebhooks } from '../support/kept-start.ts'
 import { removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
-import { readPart, unpackFiles } from '../support/releases.ts'
+import { holdUpgrade, readPart, unpackFiles } from '../support/releases.ts'
 import { screens, tokenFor } from './views.ts'
 
 test.runIf(hasChromium())(
-  'the office has every feature on the data of an old release, without a press',
+  "COMPAT16: the office has the last release's features on old data, and names the hold on the newer ones",
   async () => {
     const dataDir = temporaryFolder()
     unpackFiles(readPart('0.3.0', 'start-stopped'), dataDir)
-    const house = await startHouse({ dataDir, env: refuseWebhooks })
+    const house = await startHouse({ dataDir, env: { ...refuseWebhooks, ...holdUpgrade() } })
     const browser = await openChromium()
     onTestFinished(async () => {
       await browser.close()
@@ -53,6 +53,14 @@ test.runIf(hasChromium())(
     await findButton(guest, 'Register').click()
     await waitForText(guest, 'Welcome, Li.')
     expect((await http.people()).people).toContainEqual(expect.objectContaining({ email: 'li@example.com' }))
+
+    const operator = await open(`sign-in/${house.operatorToken()}`)
+    await findLink(operator, 'Office').click()
+    await waitForText(operator, 'HOLD_MARTILLO_UPGRADE keeps the way back')
+    await findButton(operator, 'Switch the new features on').click()
+    await findButton(operator, 'Switch on').click()
+    await operator.getByText('Finish the upgrade').waitFor({ state: 'hidden' })
+    expect((await http.house()).featuresOff).toEqual([])
     expect(pageErrors).toEqual([])
   },
 )

@@ -1,6 +1,7 @@
 /** A rejection keeps its code and status, and its text names the true cause. */
-import { beforeAll, expect, test, vi } from 'vitest'
+import { beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { ClusterError } from '../../../state-cluster/index.ts'
+import { definitionOf } from '../../../state-cluster/machine/tables.ts'
 import { openMarket } from '../../testing/market.ts'
 import { ann, bob, client, house, openOneHouse, seller } from '../../testing/one-house.ts'
 
@@ -109,6 +110,9 @@ test('an upgrade is advised only while the feature is off', async () => {
   const { group } = house.cluster.state
   const { features } = group
   const send = () => house.ask('/sales', { token: seller, key: 'early', body: { title: 'Early' } })
+  // The test ties the command to a feature, as a later release may.
+  const definition = Object.assign(definitionOf('create_sale') ?? {}, { feature: () => 'sales' })
+  onTestFinished(() => void Reflect.deleteProperty(definition, 'feature'))
   group.features = []
   const before = await send()
   group.features = features
