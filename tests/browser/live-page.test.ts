@@ -251,16 +251,16 @@ test.runIf(here)('BID14 ADVANCE7 a bidder picks a step, and reads what the call 
   await waitForText(page, 'Live bidding starts')
 
   await page.locator('#bid-amount').fill('250')
-  await waitForText(page, 'Bids go in steps. Choose $240.00 or $260.00.')
+  await waitForText(page, 'Bids go in steps. Choose $240 or $260.')
   expect(await readRows(page, '.quick button')).toEqual(['$240', '$260'])
   await keepScreenshot(page, 'live/steps')
   await page.locator('.quick button').last().click()
   await page.locator('.bid-button[aria-disabled=false]').click()
-  await waitForText(page, 'Your maximum is $260.00.')
+  await waitForText(page, 'Your maximum is $260.')
 
   const decision = { bidderId: ada.id, status: 'approved', limit: 20_000, number: 214 }
   await operator.send('POST', `/sales/${id}/paddles`, decision)
   await direct(lot(1), 'open')
-  await waitForText(page, 'Your maximum is $200.00. Your spending limit lowered it.')
+  await waitForText(page, 'Your maximum is $200. Your spending limit lowered it.')
   await keepScreenshot(page, 'live/capped')
 })

@@ -5,6 +5,7 @@ import { type AuctionId, epochsPerTimeline, type RequestId, type SubjectId } fro
 import type { PublicEventFrame, ServerFrameOf } from '../../../protocol/socket/server-frames.ts'
 import type { BidOutcome } from '../../core/index.ts'
 import { applyEvent } from '../../core/lots/auction-state.ts'
+import { hiddenLine } from '../lot/hidden-bid.tsx'
 import { headline } from './auction-card.ts'
 import {
   emptyLot,
@@ -335,8 +336,10 @@ describe('CLIENT21 what may have changed unseen', () => {
 describe('COMMIT8 a bid that is hidden from the house', () => {
   const you = { status: 'none', commitment: 'a'.repeat(64) } as const
   const hidden = view({ format: 'sealed', formatTerms: { revealForMs: 60_000, deposit: 5_000 }, you })
-  const titleOf = (...actions: readonly LotAction[]) =>
-    standingOf(actions.reduce(lotReducer, emptyLot))?.title
+  function titleOf(...actions: readonly LotAction[]): string | undefined {
+    const state = actions.reduce(lotReducer, emptyLot)
+    return state.auction && hiddenLine(state.auction, state.you)?.title
+  }
 
   it('is known again from a snapshot, and shown until it is revealed', () => {
     const snapshot = { type: 'snapshot', auction: hidden } as const

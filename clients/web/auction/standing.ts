@@ -4,7 +4,7 @@
  * The line is a pure function of the state. The session's watch decides the standing and the outcome, and this
  * file only puts them into words.
  */
-import type { AuctionView, Standing } from '../../../protocol/auctions/auction-view.ts'
+import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { bidMoney } from '../base/bid-money.ts'
 import { money } from '../base/money-text.ts'
@@ -95,7 +95,8 @@ export function standingOf(state: LotState, callTime?: string): StandingLine | u
           : t`You can bid as soon as the auction opens.`,
       }
     case 'open':
-      if (isHidden(auction)) return hiddenLine(auction, you)
+      // lot/hidden-bid.tsx has these lines.
+      if (isHidden(auction)) return undefined
       if (you.rank !== undefined && you.maxBid !== undefined)
         return {
           tone: you.rank === 1 ? 'good' : 'bad',
@@ -125,36 +126,6 @@ function wonLine({ allocations, currency, multiplier, outcome }: AuctionView): S
 function whyUnsold({ atClose, bidCount }: AuctionView): string {
   if (atClose !== undefined) return ''
   return bidCount === 0 ? t`There were no bids.` : t`The reserve was not met.`
-}
-
-/** The line for an auction whose bids stay secret from the server until their bidders reveal them. */
-function hiddenLine(auction: AuctionView, { commitment, maxBid }: Standing): StandingLine | undefined {
-  const isRevealing = auction.revealing === true
-  if (commitment !== undefined)
-    return isRevealing
-      ? {
-          tone: 'bad',
-          title: t`Your bid has not been revealed yet`,
-          text: t`Your bid only counts if you reveal it before the deadline.${depositText(auction)}`,
-        }
-      : {
-          tone: 'plain',
-          title: t`Your bid is hidden`,
-          text: t`Not even the auction house can see it. To reveal it, open this page in this browser after bidding closes.${depositText(auction)}`,
-        }
-  if (!isRevealing) return undefined
-  return maxBid === undefined
-    ? { tone: 'plain', title: t`Bidding has closed`, text: t`Bidders are now revealing their hidden bids.` }
-    : {
-        tone: 'good',
-        title: t`Your bid has been revealed`,
-        text: t`You bid ${bidMoney(maxBid, auction)}. All bids are opened together after the reveal deadline.`,
-      }
-}
-
-function depositText({ currency, formatTerms }: AuctionView): string {
-  const deposit = formatTerms?.['deposit']
-  return typeof deposit === 'number' ? t` Otherwise you forfeit ${money(deposit, currency)}.` : ''
 }
 
 /** Describes the last known standing in the past tense. */

@@ -3,7 +3,6 @@
  * page and the embedded element share it.
  */
 import type { ComponentChildren, JSX } from 'preact'
-import { useLayoutEffect, useRef } from 'preact/hooks'
 import { type Announced, Announcements, useWarning } from '../auction/announcements.tsx'
 import { Banner } from '../auction/banner.tsx'
 import { contextOf, takesBids } from '../auction/bid-words.ts'
@@ -12,7 +11,8 @@ import { isStale } from '../auction/lot-model.ts'
 import type { SaleVisit } from '../auction/sale-visit.ts'
 import { type StandingLine, standingOf } from '../auction/standing.ts'
 import { t } from '../base/text.ts'
-import { Button } from '../base/ui/button.tsx'
+import { useModule } from '../base/ui/use-module.ts'
+import { isHidden } from '../base/words.ts'
 import { BidStatus } from './bid-bar.tsx'
 import { BidForm } from './bid-form.tsx'
 import { Clock, Price, PriceAnnouncer } from './figures.tsx'
@@ -44,6 +44,7 @@ export function BidPanel(props: BidPanelProps): JSX.Element | null {
   const state = feed.state.value
   const { auction } = state
   const warning = useWarning(said, auction)
+  const hidden = useModule(auction?.status === 'open' && isHidden(auction), () => import('./hidden-bid.tsx'))
   if (auction === undefined) return null
 
   const stale = isStale(state)
@@ -54,6 +55,7 @@ export function BidPanel(props: BidPanelProps): JSX.Element | null {
   // The usual line would invite a bid that only the room can make.
   const waitsForRoom = isRoomOnly && auction.status === 'scheduled' && state.you.status === 'none' && !stale
   const callTime = describeCallTime(visit?.sale, auction.section, feed.app.session.serverNowMs())
+  const line = hidden && !stale ? hidden.hiddenLine(auction, state.you) : standingOf(state, callTime)
   const { askingBid, openingBid, schedule } = auction
   return (
     <section
@@ -77,7 +79,7 @@ export function BidPanel(props: BidPanelProps): JSX.Element | null {
         />
       )}
       <Announcements said={said} auction={auction} />
-      <Banner line={props.standing ?? (waitsForRoom ? undefined : standingOf(state, callTime))} />
+      <Banner line={props.standing ?? (waitsForRoom ? undefined : line)} />
       {isRoomOnly && takesBids(auction) && <p>{t`Raise your paddle in the room to bid on this lot.`}</p>}
       {hasForm && !isRoomOnly && takesBids(auction) && (
         <BidForm
@@ -95,7 +97,7 @@ export function BidPanel(props: BidPanelProps): JSX.Element | null {
           }
         />
       )}
-      {isBidder && <Reveal feed={feed} />}
+      {isBidder && hidden && <hidden.Reveal feed={feed} />}
       {props.children}
       <PriceAnnouncer auction={auction} isStale={stale} />
     </section>
@@ -104,31 +106,3 @@ export function BidPanel(props: BidPanelProps): JSX.Element | null {
 
 /** Whether the server has said if the reader has a paddle. The lots of a removed sale need none. */
 const isKnown = (visit: SaleVisit): boolean => visit.sale === null || visit.paddle !== undefined
-
-/** Reveals a hidden bid once the server reports that bidding has closed: automatically, or with a button. */
-function Reveal({ feed }: { readonly feed: LotFeed }): JSX.Element | null {
-  const { isConnected, requests } = feed
-  const { auction, pending, you } = feed.state.value
-  const isTime = auction?.status === 'open' && auction.revealing === true
-  const hasTried = useRef(false)
-  useLayoutEffect(() => {
-    // The response may have been lost with the connection, so try again after reconnecting.
-    if (!isConnected) hasTried.current = false
-    // The bid may come from another tab. Readers without a bid send nothing, to avoid a burst of requests.
-    else if (isTime && !hasTried.current && (you.commitment !== undefined || requests.hasHiddenBid)) {
-      hasTried.current = true
-      void requests.reveal()
-    }
-  })
-  if (!isTime || you.commitment === undefined) return null
-  return (
-    <Button
-      class="button button-primary button-wide button-tall"
-      whyDisabled={!isConnected && t`Reconnecting…`}
-      isBusy={pending !== undefined}
-      onPress={() => void requests.reveal()}
-    >
-      {t`Reveal your bid`}
-    </Button>
-  )
-}

@@ -131,6 +131,7 @@ function placeOf(command: RequestedCommand): string | undefined {
     case 'create_auction':
     case 'edit_auction':
     case 'place_floor_bid':
+    case 'remove_bids':
       return undefined
     default:
       return 'auctionId' in command ? `managed ${command.auctionId}` : undefined
