@@ -46,7 +46,7 @@ function* checkWords(
   if (!wins.some(({ bidderId }) => bidderId === readerId)) return
   // Linked guests may each have bought one, and may read of their own or of both.
   const readings = [wins, wins.filter(({ bidderId }) => bidderId === readerId)]
-  const amounts = text.match(/[$€][\d,]+\.\d\d/g)?.map((amount) => parseDollars(amount)) ?? []
+  const amounts = text.match(/[$€][\d,]+(?:\.\d\d)?/g)?.map((amount) => parseDollars(amount)) ?? []
   const isStated = (own: readonly Json[]): boolean => {
     const units = sumBy(own, ({ quantity }) => quantity)
     const hasUnits =

@@ -15,7 +15,7 @@ export async function readPdf(bytes: Uint8Array): Promise<string> {
 /** The amount in cents after the last `label` that starts a line. */
 export function findAmount(text: string, label: string): number | undefined {
   const pattern = new RegExp(
-    `^(?:${label})(?: \\(\\w{3}\\))?:?\\s(?:[$€]|[A-Z]{3} ?)?([\\d,]+\\.\\d\\d)`,
+    `^(?:${label})(?: \\(\\w{3}\\))?:?\\s(?:[$€]|[A-Z]{3} ?)?([\\d,]+(?:\\.\\d\\d)?)`,
     'gm',
   )
   const [, amount] = [...text.matchAll(pattern)].at(-1) ?? []
@@ -30,7 +30,7 @@ export function findBalance(text: string): number | undefined {
 
 /** What the page behind a pay link asks for. */
 export const findAsked = (page: string): number =>
-  parseDollars(/(?:Amount to pay|Your total so far): (\$[\d,]+\.\d\d)/.exec(page)?.[1])
+  parseDollars(/(?:Amount to pay|Your total so far): (\$[\d,]+(?:\.\d\d)?)/.exec(page)?.[1])
 
 /** The latest device on which the person `id` is signed in. */
 export async function findDevice({ after, cast, stage }: Scene, id: string): Promise<Key | undefined> {
