@@ -141,10 +141,17 @@ function judgeCluster(view: ClusterView | undefined, checks: readonly Finding[])
   return findings.map((one) => ({ ...one, text: one.text.replace(/\p{C}/gu, '') }))
 }
 
-function judgeUnreachable({ saleId, since }: { readonly saleId: string; readonly since: number }): Finding {
-  const loss = `the sale ${saleId} is held: it lost its bidders at ${new Date(since).toISOString()}, and no bidder has reached a server since`
-  const end = `If nobody comes by ${new Date(since + longInterruptionMs).toISOString()}, its timed lots move to a later day`
-  return { name: 'unreachable', state: 'fault', text: `${loss}. Check your proxy and your network. ${end}` }
+type UnreachableSale = NonNullable<ServersBody['groups'][number]['unreachableSales']>[number]
+
+function judgeUnreachable({ saleId, since, waitsUntil }: UnreachableSale): Finding {
+  const format = (atMs: number): string => new Date(atMs).toISOString()
+  const loss = `the sale ${saleId} is held: it lost its bidders at ${format(since)}`
+  const advice = 'Check your proxy and your network'
+  const text =
+    waitsUntil === undefined
+      ? `${loss}, and no bidder has reached a server since. ${advice}. If nobody comes by ${format(since + longInterruptionMs)}, its timed lots move to a later day`
+      : `${loss}, and most of them are still missing. ${advice}. Its lots wait until ${format(waitsUntil)} at most, so pause the sale if bidders cannot open the site`
+  return { name: 'unreachable', state: 'fault', text }
 }
 
 function judgeWork({ id, kind, personId, saleId, startedAt }: UnfinishedWork): Finding {

@@ -88,9 +88,17 @@ export const serversBody = z.strictObject({
       group: count,
       ready: z.boolean().describe('Whether its leader is reachable; if not, `servers` is empty'),
       servers: list(z.strictObject({ id: z.string(), status: z.string(), auctions: count })),
-      unreachableSales: list(z.strictObject({ saleId, since: instantMs }))
+      unreachableSales: list(
+        z.strictObject({
+          saleId,
+          since: instantMs,
+          waitsUntil: instantMs
+            .exactOptional()
+            .describe('Present once a bidder has come. Lots wait for the others until then at most'),
+        }),
+      )
         .exactOptional()
-        .describe('The sales that are held because they lost their bidders, and no visitor has come since'),
+        .describe('The sales that are held because all or most of their lost bidders are missing'),
     }),
   ),
   cluster: clusterView.exactOptional().describe('Absent while a state node runs an older version'),

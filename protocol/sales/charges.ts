@@ -98,10 +98,6 @@ const toMillionths = (basisPoints: number): number => Math.round(basisPoints * 1
 export const isTaxRate = (points: number): boolean =>
   points >= 0 && points <= basisPointsMax && toMillionths(points) / 100 === points
 
-/** Whether the tax rate is finer than a basis point, which needs the feature `invoices`. */
-export const hasFineTaxRate = (charges: Charges | null | undefined): boolean =>
-  !Number.isInteger(charges?.taxBasisPoints ?? 0)
-
 /** Writes basis points as a percentage without the sign: 887.5 becomes `8.875`. Dividing by 100 would not always be exact. */
 export const formatPercent = (basisPoints: number): string => String(toMillionths(basisPoints) / 10_000)
 
@@ -126,10 +122,6 @@ export function mayCostMore(before: Charges, after: Charges): boolean {
     [...before.premium, ...after.premium].some(({ from }) => rateAt(after, from) > rateAt(before, from))
   )
 }
-
-/** Whether the charges need the feature `customer_accounts`. */
-export const hasTaxRules = (charges: Charges | null | undefined): boolean =>
-  (charges?.classes ?? charges?.commissionTaxBasisPoints) !== undefined
 
 export const findClass = (charges: Charges | undefined, name: string | undefined): ChargeClass | undefined =>
   charges?.classes?.find((one) => one.name === name)

@@ -14,8 +14,6 @@ export const lotsPerBatchMax = 500
 /** 1 to 999,999, with an optional section prefix (`A101`, `L-101`), and an optional letter for a lot that was inserted later. */
 export const lotNumberShape = /^(?:[A-Z]{1,6}-?)?[1-9]\d{0,5}[A-Z]?$/
 
-export const hasLotPrefix = (number = ''): boolean => /^[A-Z]/.test(number)
-
 /** `L-12A` has the prefix `L-` and the serial 12. */
 export function splitLotNumber(number: string): { readonly prefix: string; readonly serial: number } {
   const at = number.search(/\d|$/)

@@ -41,7 +41,7 @@ export function serverMetrics(
   })
   metrics.gauge({
     name: 'martillo_server_unreachable_sales_items',
-    help: 'Sales and single items that stay open because no bidder has reached a server since bidders were lost',
+    help: 'Sales and single items that stay open because all or most of their lost bidders are still missing',
     read: () => read.unreachableSales?.() ?? 0,
   })
   return {

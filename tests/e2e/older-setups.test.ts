@@ -52,4 +52,14 @@ describe.each(versions)('the house with a past of %s', (version) => {
     await ask(`${lotPath}/open`, {})
     expect(await ask(lotPath)).toMatchObject({ status: 'open', bidCount, highBidder, price })
   })
+
+  test('FAIR26: a hold that has outlived its sale does not move a new one', async () => {
+    const { ask } = await open()
+    await ask('/house', { features: 'all' })
+    const { id } = await ask('/sales', { title: 'A sale on paper', mode: 'silent' })
+    await ask(`/sales/${id}/lots`, { lot: '1', title: 'A lamp', openingBid: 100, durationMs: 2_000 })
+
+    const readStatus = async () => (await ask(`/auctions/${id}:1`))['status']
+    await expect.poll(readStatus, { timeout: 60_000, interval: 250 }).toBe('passed')
+  })
 })

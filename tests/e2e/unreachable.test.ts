@@ -6,13 +6,14 @@ import { expect, onTestFinished, test } from 'vitest'
 import { WebSocket } from 'ws'
 import type { AuctionId, SaleId, SubjectId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
+import type { Role } from '../../protocol/socket/server-frames.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { startMailServer } from '../support/mail-server.ts'
 import { martillo, removeFolder, startHouse, succeeded, temporaryFolder } from '../support/processes.ts'
 
 const waiting = { timeout: 60_000, interval: 250 }
 
-/** A server with a recovery time of four seconds, and 24 connected bidders. */
+/** A server with a recovery time of four seconds, and 24 connected bidders who may also sell. */
 async function openEvening() {
   const folder = temporaryFolder()
   const dataDir = join(folder, 'data')
@@ -29,14 +30,15 @@ async function openEvening() {
   await call().send('POST', '/house', { contactEmail: 'olga@example.org' })
   succeeded(await run('house', 'configure', '--recovery-time', '4s'))
 
+  const roles = ['bidder', 'seller'] satisfies Role[]
   const tokens: string[] = []
   for (const at of range(24))
-    tokens.push((await call().issueToken({ subject: `guest-${at}` as SubjectId, roles: ['bidder'] })).token)
-  const sockets = tokens.map(
-    (token) =>
-      new WebSocket(`${house.url.replace('http', 'ws')}/ws`, ['martillo.v1.json', `bearer.${token}`]),
-  )
-  for (const socket of sockets) socket.on('error', () => undefined)
+    tokens.push((await call().issueToken({ subject: `guest-${at}` as SubjectId, roles })).token)
+  function connect(token: string): WebSocket {
+    const socket = new WebSocket(`${house.url.replace('http', 'ws')}/ws`, ['martillo.v1.json', `bearer.${token}`])
+    return socket.on('error', () => undefined)
+  }
+  const sockets = tokens.map(connect)
   await Promise.all(sockets.map((socket) => once(socket, 'message')))
 
   async function readMetric(name: string): Promise<number> {
@@ -50,6 +52,7 @@ async function openEvening() {
     run,
     tokens,
     sockets,
+    connect,
     readMetric,
     readUrl: () => house.url,
     listMail: (words: string) => mail.messages.filter(({ subject }) => subject.includes(words)),
@@ -91,7 +94,7 @@ async function openEvening() {
   }
 }
 
-test('FAIR21 a lost room holds every group despite pages and commands, and one bidder ends the wait', async () => {
+test('FAIR21 a lost room holds every group despite pages and commands, and after one bidder only its sale waits', async () => {
   const evening = await openEvening()
   const id = await evening.loseRoom()
   await expect
@@ -107,8 +110,14 @@ test('FAIR21 a lost room holds every group despite pages and commands, and one b
   await expect.poll(() => evening.readMetric('unreachable_sales_items'), waiting).toBe(7)
 
   await evening.call(evening.tokens[0]).auction(lotIdOf(id, '1'))
-  await expect.poll(() => evening.readMetric('unreachable_sales_items'), waiting).toBe(0)
+  await expect.poll(() => evening.readMetric('unreachable_sales_items'), waiting).toBeLessThan(7)
   for (const item of items) await expect.poll(() => evening.readStatus(item), waiting).toBe('passed')
+
+  await expect.poll(() => evening.listMail('Most bidders cannot reach “Clocks”'), waiting).toHaveLength(1)
+  expect((await evening.run('doctor')).stdout).toMatch(/^FAIL +unreachable .*most of them are still missing/m)
+
+  for (const token of evening.tokens.slice(0, 12)) evening.connect(token)
+  await expect.poll(() => evening.readMetric('unreachable_sales_items'), waiting).toBe(0)
 })
 
 test('FAIR19 the lost room of an independent seller holds only their sale', async () => {

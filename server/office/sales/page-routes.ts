@@ -71,9 +71,10 @@ export function pageHandlers({ clientLimits, catalogues, clock, config, members,
           status: standing,
           auctions,
         }))
-        const unreachableSales = owners?.unreachableSales?.map(({ saleId, sinceMs }) => ({
+        const unreachableSales = owners?.unreachableSales?.map(({ limitMs, saleId, sinceMs }) => ({
           saleId,
           since: sinceMs,
+          ...(limitMs !== undefined && { waitsUntil: limitMs }),
         }))
         return { group: groupId, ready, servers, ...(unreachableSales && { unreachableSales }) }
       })

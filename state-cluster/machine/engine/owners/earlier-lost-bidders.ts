@@ -11,7 +11,7 @@ import { compact } from '../../core/compact.ts'
 import type { ApplyContext, DomainState } from '../../core/domain.ts'
 import type { Auction } from '../auctions/auction.ts'
 import { type Conducted, followedBiddersMax, lostBiddersMin, sameLossMs } from './commands.ts'
-import type { LostBidders, LostGroup } from './recovery-row.ts'
+import type { LostBidders, LostGroup, UnreachableHold } from './recovery-row.ts'
 import { beginHold, covers, listWaitingHolds } from './unreachable.ts'
 
 const isRoom = ({ bidders }: LostBidders): boolean => bidders.length >= lostBiddersMin
@@ -93,20 +93,11 @@ export function findEarlierMissing(state: DomainState): Conducted['missing'] {
   }
 }
 
-/**
- * Hands the running waits to the present rules. A hold did not note which lots existed at its loss, so it keeps those that exist
- * at the switch. A loss did not note whose room it was, so it keeps the lots of its hold.
- */
+/** Hands the running waits to the present rules. A loss did not note whose room it was, so it keeps the lots of its hold. */
 export function adoptEarlierWaits(state: DomainState): void {
   const { recovery } = state
-  const lastOrdinal = state.auctions.made.auctions
   for (const hold of recovery.holds ?? [])
-    if (hold.ordinalAtLoss === undefined)
-      recovery.noteHold({
-        ...hold,
-        ordinalAtLoss: lastOrdinal,
-        ...(hold.stage === 'overdue' && { lastOrdinal }),
-      })
+    if (hold.ordinalAtLoss === undefined) recovery.noteHold(adoptHold(state, hold))
 
   if (recovery.lostBidders === undefined) return
   const adopted = listFollowed(state).map(
@@ -116,9 +107,22 @@ export function adoptEarlierWaits(state: DomainState): void {
       bidders,
       lostAtMs,
       seenMs: lostAtMs,
-      lastOrdinal,
+      lastOrdinal: state.auctions.made.auctions,
     }),
   )
   recovery.noteLostGroups([...adopted, ...(recovery.lostGroups ?? [])])
   recovery.noteLostBidders([])
+}
+
+/**
+ * A hold did not note which lots existed at its loss, and a lot does not store when it was created. So a hold that is past its ten
+ * minutes takes a lot that has opened since the loss for a newer one.
+ */
+function adoptHold({ auctions }: DomainState, hold: UnreachableHold): UnreachableHold {
+  if (hold.stage !== 'overdue') return { ...hold, ordinalAtLoss: auctions.made.auctions }
+
+  let lastOrdinal = 0
+  for (const { opensAtMs, ordinal, status } of auctions.all())
+    if (status === 'scheduled' || opensAtMs <= hold.lostAtMs) lastOrdinal = Math.max(lastOrdinal, ordinal)
+  return { ...hold, ordinalAtLoss: lastOrdinal, lastOrdinal }
 }

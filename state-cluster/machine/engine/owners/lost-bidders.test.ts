@@ -81,9 +81,13 @@ it('FAIR16 a large sale waits in batches, and no lot closes or drifts meanwhile'
 
 it('FAIR16 nothing waits for the others if the first bidder comes ten minutes after the loss', () => {
   const house = new UnreachableHouse()
-  house.auction(`${saleId}:4`, { durationMs: 700_000 })
-  house.lose().wait(650).visitAlone().wait(701)
-  expect(house.state.recovery.lostGroups).toBeUndefined()
+  house.lot('4', { durationMs: dayMs })
+  house
+    .lose()
+    .wait(601)
+    .skip(day - 400)
+  house.wait(day - 40).visitAlone()
+  expect(house.wait(day + 1).view(lot('4'))).toMatchObject({ status: 'passed', closesAt: startMs + dayMs })
 })
 
 it('FAIR17 a room is the people with an accepted bid in a sale that closes soon', () => {
@@ -165,6 +169,7 @@ it('FAIR26 one bidder ends the whole wait until the feature is on, and a running
 
 it('FAIR26 a hold that has outlived its lots ends when the feature is switched on', () => {
   const house = crash(switchOff(new UnreachableHouse()).wait(21), 30).wait(700)
+  house.auction('newer', { durationMs: dayMs })
   expect(house.state.recovery.holds).toHaveLength(1)
   expect(switchOn(house).wait(701).state.recovery.holds).toBeUndefined()
 })
