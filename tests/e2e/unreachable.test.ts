@@ -35,7 +35,10 @@ async function openEvening() {
   for (const at of range(24))
     tokens.push((await call().issueToken({ subject: `guest-${at}` as SubjectId, roles })).token)
   function connect(token: string): WebSocket {
-    const socket = new WebSocket(`${house.url.replace('http', 'ws')}/ws`, ['martillo.v1.json', `bearer.${token}`])
+    const socket = new WebSocket(`${house.url.replace('http', 'ws')}/ws`, [
+      'martillo.v1.json',
+      `bearer.${token}`,
+    ])
     return socket.on('error', () => undefined)
   }
   const sockets = tokens.map(connect)

@@ -3730,6 +3730,7 @@ _ServersBody_groups_servers = TypedDict("_ServersBody_groups_servers", {
 _ServersBody_groups_unreachableSales = TypedDict("_ServersBody_groups_unreachableSales", {
     "saleId": "str",
     "since": "int",
+    "waitsUntil": "NotRequired[int]",
 })
 
 _ServersBody_groups = TypedDict("_ServersBody_groups", {

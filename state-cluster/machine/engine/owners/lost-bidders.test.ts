@@ -1,7 +1,7 @@
 import { range } from 'es-toolkit'
 import { expect, it } from 'vitest'
 import { dayMs } from '../../../../protocol/auctions/recovery.ts'
-import type { GroupId, ServerId } from '../../../../protocol/ids.ts'
+import type { GroupId, SaleId, ServerId } from '../../../../protocol/ids.ts'
 import { featureNumbers } from '../../core/feature-numbers.ts'
 import { knownFeatures } from '../../core/features.ts'
 import { limits } from '../../core/limits.ts'
@@ -135,6 +135,17 @@ it('FAIR23 a server that was stopped after a sale holds nothing new when it star
   house.auction('item', { durationMs: 5_000 })
   expect(house.wait(30 * day + 5).view('item')).toMatchObject({ status: 'passed', extensions: 0 })
   expect(house.state.recovery).toMatchObject({ holds: undefined, lostGroups: undefined })
+})
+
+it('FAIR23 a sale that an old hold does not cover is not said to wait', () => {
+  const house = new UnreachableHouse().wait(21)
+  house.lot('4', { durationMs: 60 * dayMs })
+  crash(house, 30 * day).make({}, 'newer' as SaleId)
+  house.auction('newer:1', { durationMs: 5_000 })
+
+  const read = (id: string) => roomRecovery.run([house.group.source], { saleId: id as SaleId })
+  expect(read(saleId)).toHaveProperty('awaitsVisitor')
+  expect(read('newer')).toEqual({})
 })
 
 it('FAIR24 a sale whose bidders are still missing is reported after one recovery time, while it waits', () => {

@@ -27,11 +27,13 @@ import { keys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { refuse } from '../../core/refuse.ts'
 import type { Sale } from '../auctions/sales/sales.ts'
+import { listUnfinishedLots } from '../auctions/sales/sections/terms.ts'
 import { lostBiddersMin, movingBidders } from './commands.ts'
 import { extendEarlierRoom } from './earlier-lost-room.ts'
 import { findWaitLimit } from './held-lots.ts'
 import { addLostBidders } from './lost-bidders.ts'
 import { findRecoveryMs } from './recovery-time.ts'
+import { covers, type Scope } from './unreachable.ts'
 
 type Report = CommandOf<'report_lost_bidders'>
 
@@ -146,8 +148,9 @@ export const roomRecovery = readOfGroup({
   validForMs: (_, recovery) => recovery.leftMs,
   run({ state }, { saleId }) {
     const { recovery, sales } = state
-    const holds = [recovery.findHold(undefined), recovery.findHold(saleId), recovery.findRoomHold(saleId)]
-    const groups = recovery.lostGroups?.filter((lost) => (lost.saleId ?? saleId) === saleId) ?? []
+    const applies = (scope: Scope): boolean => coversAnyOf(state, scope, saleId)
+    const holds = [...(recovery.holds ?? []).filter(applies), recovery.findRoomHold(saleId)]
+    const groups = recovery.lostGroups?.filter(applies) ?? []
     const endsMs = [...holds, ...groups.map(({ wait }) => wait)].map((wait) => wait?.untilMs ?? 0)
     const untilMs = Math.max(sales.get(saleId)?.roomLoss?.heldUntilMs ?? 0, ...endsMs)
     const leftMs = untilMs - state.group.lastAtMs
@@ -160,3 +163,10 @@ export const roomRecovery = readOfGroup({
     return { untilMs, leftMs, ...(isMissing && { awaitsMissing: true as const }) }
   },
 })
+
+/** `id` names a sale or a single item. */
+function coversAnyOf(state: DomainState, scope: Scope, id: SaleId): boolean {
+  const sale = state.sales.get(id)
+  const lots = sale ? listUnfinishedLots(state, sale) : [state.auctions.inMemory(id as string as AuctionId)]
+  return lots.some((lot) => lot !== undefined && covers(state, scope, lot))
+}

@@ -33,7 +33,7 @@ const job = { name: 'recover_lots' }
 export type HeartbeatReport = Pick<CommandOf<'conduct'>, 'lossElsewhere' | 'returned' | 'visitedAtMs'>
 
 /** The lots of one sale, or of every sale, up to an ordinal. */
-interface Scope {
+export interface Scope {
   readonly saleId?: SaleId
   readonly lastOrdinal?: number
 }
