@@ -29,7 +29,7 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: "Bidders have vanished, and none reaches any server. Lots wait up to ten minutes, and then move by days."
+            summary: "Bidders have vanished, and most are still missing. Lots will close without them, or move by days if none returns."
             runbook: docs/operating/alerts.md#martillosaleunreachable
         - alert: MartilloPodsMissing
           expr: |-
