@@ -54,3 +54,6 @@ export function isId(value: unknown): value is string {
 export function isRequestId(value: unknown): value is string {
   return typeof value === 'string' && requestIdShape.test(value)
 }
+
+/** The ids of invited staff begin with this. */
+export const invitedPrefix = 'staff:'

@@ -4,9 +4,8 @@
  * Source: docs/internals/spec.md FAIR19, FAIR21.
  */
 import type { Clock } from '../../lib/runtime/clock.ts'
-import type { GroupId } from '../../protocol/ids.ts'
+import { type GroupId, invitedPrefix } from '../../protocol/ids.ts'
 import { hashBidder, type Loss, lostBiddersMin } from '../../state-cluster/engine.ts'
-import { invitedPrefix } from './access/revoked.ts'
 
 export interface Person {
   readonly subject: string

@@ -6,7 +6,7 @@
  * command, reads the revocations, and dates the new token to the noted time. A revocation is then either visible to the
  * read or later than the new token.
  */
-import type { GroupId, SubjectId } from '../../../protocol/ids.ts'
+import { type GroupId, invitedPrefix, type SubjectId } from '../../../protocol/ids.ts'
 import { type Cluster, type RevokedTokens, reads } from '../../../state-cluster/engine.ts'
 import { endedSessionMessage, type Identity, isEndedSession } from '../auth/auth.ts'
 import { subjectOf } from '../auth/caller.ts'
@@ -57,7 +57,7 @@ export const dateAfter = (revoked: RevokedTokens, subject: SubjectId, startedMs:
 export const toSponsor = (revoked: RevokedTokens, id: SubjectId): Sponsor | undefined =>
   id.startsWith(invitedPrefix) ? { id, seen: findNewestSerial(revoked) } : undefined
 
-export const invitedPrefix = 'staff:'
+export { invitedPrefix } from '../../../protocol/ids.ts'
 
 export const revokedAnswer = (): HttpAnswer =>
   problemAnswer('token_invalid', { detail: 'the token was revoked' })
