@@ -214,7 +214,11 @@ describe('bid', () => {
     expect(await martillo('bid', view.id, '10', '--token', 'mine')).toMatchObject({ code: 0, stderr: '' })
     const viaEnv = startVerb(['bid', view.id, '30', ...at(folder.path)], { MARTILLO_TOKEN: 'mine' })
     expect((await viaEnv.ended).stdout).toContain('your maximum is 30.00 USD')
-    expectOneLine(await martillo('bid', view.id, '40', '--token', 'forged'), 1, /token is not valid/)
+    expectOneLine(
+      await martillo('bid', view.id, '40', '--token', 'forged'),
+      1,
+      /token is not valid.*--data.*demo-data/,
+    )
     expectOneLine(
       await martillo('bid', view.id, '40', '--token', operatorToken),
       1,

@@ -202,10 +202,10 @@ describe.runIf(hasChromium())('checkout and invoices', () => {
     await inspect(page, 'staff-invoice')
     expect(await getInvoice(http, invoiceId)).toMatchObject({ credited: 500, refunded: 500, balance: 0 })
 
-    const phone = await open(buyer.token, 'account', 'phone', 'es-ES')
+    const phone = await open(buyer.token, 'bids', 'phone', 'es-ES')
     await waitForText(phone, 'Compra anulada')
     await findLink(phone, `Factura ${number}`).waitFor()
-    await inspect(phone, 'account-es')
+    await inspect(phone, 'bids-es')
     await findLink(phone, `Factura ${number}`).click()
     await waitForText(phone, 'Cracked dial')
     await inspect(phone, 'invoice-es')

@@ -550,7 +550,7 @@ describe
         await expect.poll(() => findLink(cashier, 'Open the link').getAttribute('href')).toBe(payUrl)
         await journey.screenshot(cashier, 'checkout-code')
 
-        await findLink(cardPayer, /Guest 149/).click()
+        await findLink(cardPayer, 'My bids').click()
         await findButton(cardPayer, /^Pay by card/).waitFor()
         await journey.screenshot(cardPayer, 'pay-by-card')
         await findButton(cardPayer, /^Pay by card/).click()

@@ -14,7 +14,13 @@ import { useLive } from '../base/ui/use-live.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { OpenOffers } from '../invoices/account-panels.tsx'
 import { OrdersPanel, sidesOf } from '../orders/orders-panel.tsx'
-import { ContactPanel, DataPanel, NotificationsPanel, UnconfirmedEmail } from './buyer-settings.tsx'
+import {
+  ContactPanel,
+  DataPanel,
+  NotificationsPanel,
+  UnconfirmedEmail,
+  WebhooksFold,
+} from './buyer-settings.tsx'
 import { awaitCode } from './code-prompt.tsx'
 import { endDeviceCode } from './device-code.ts'
 import { MatchesPanel } from './matches.tsx'
@@ -87,6 +93,7 @@ function SignedIn({ identity }: { readonly identity: Identity }): JSX.Element {
               <ContactPanel buyer={buyer} methods={methods} />
               {buyer && <NotificationsPanel buyer={buyer} methods={methods} />}
               {buyer && <DataPanel id={buyer.id} />}
+              {buyer && <WebhooksFold buyer={buyer} />}
             </>
           )}
         </Loaded>

@@ -107,14 +107,9 @@ function explainMissingMail({ emailStatus }: BuyerProfileBody, reach: ReachBody 
 
 export function NotificationsPanel({ buyer, methods }: SettingsProps): JSX.Element {
   const app = useApp()
-  const { endpoint, id, mailOptOut, name, pausedEndpoint } = buyer
+  const { endpoint, id, mailOptOut, name } = buyer
   const reach = useOwnReach()
   const interests = useSignal(buyer.interests.join(', '))
-
-  async function resumeWebhook(): Promise<void> {
-    if (pausedEndpoint === undefined) return
-    await app.http.registerBuyer({ name, interests: [...buyer.interests], endpoint: pausedEndpoint })
-  }
 
   async function switchMail(): Promise<void> {
     await app.http.changeBuyer(id, { mailOptOut: !mailOptOut })
@@ -154,11 +149,25 @@ export function NotificationsPanel({ buyer, methods }: SettingsProps): JSX.Eleme
         <InterestsField text={interests} />
       </Form>
       {buyer.interests.length > 0 && <MatchAlerts buyer={buyer} />}
-      <details class="details">
-        <summary>{t`Webhooks`}</summary>
-        <Webhooks buyerId={id} first={endpoint} paused={pausedEndpoint} onResume={resumeWebhook} />
-      </details>
     </section>
+  )
+}
+
+/** One closed line, because guests have no use for webhooks. */
+export function WebhooksFold({ buyer }: Pick<SettingsProps, 'buyer'>): JSX.Element {
+  const app = useApp()
+  const { endpoint, id, name, pausedEndpoint } = buyer
+
+  async function resumeWebhook(): Promise<void> {
+    if (pausedEndpoint === undefined) return
+    await app.http.registerBuyer({ name, interests: [...buyer.interests], endpoint: pausedEndpoint })
+  }
+
+  return (
+    <details class="details">
+      <summary>{t`For developers: webhooks`}</summary>
+      <Webhooks buyerId={id} first={endpoint} paused={pausedEndpoint} onResume={resumeWebhook} />
+    </details>
   )
 }
 

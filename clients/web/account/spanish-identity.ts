@@ -1,5 +1,6 @@
 /** The Spanish texts of invitations, and of the choice between people who share an address. */
 export const spanish: Readonly<Record<string, string>> = {
+  'For developers: webhooks': 'Para desarrolladores: webhooks',
   'Who are you?': '¿Quién eres?',
   'Lots that wait on this device: {0}. To send them, sign in as staff and open the office.':
     'Lotes que esperan en este dispositivo: {0}. Para enviarlos, inicia sesión como personal y abre la oficina.',

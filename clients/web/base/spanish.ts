@@ -808,7 +808,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'We will bid for you when the lot opens. Your maximum bid stays secret.':
     'Pujaremos por ti cuando se abra el lote. Tu puja máxima es secreta.',
   Webhook: 'Webhook',
-  Webhooks: 'Webhooks',
   'Webhooks of a buyer': 'Webhooks de un comprador',
   'Who wins': 'Quién gana',
   'Why your bid did not win': 'Por qué no ganó tu puja',

@@ -121,10 +121,5 @@ export const spanish: Readonly<Record<string, string>> = {
     'Quita el aviso solo si no faltan pujas, o si ya has anotado los resultados conocidos. No podrás volver a ponerlo.',
   'Bidders no longer see the warning.': 'Los postores ya no ven el aviso.',
   'Pause, extend or close the sale': 'Pausar, prorrogar o cerrar el remate',
-  'Time for checkout': 'Es hora de cobrar',
-  'No lot is open any more. See who still has to pay, and hand over the lots.':
-    'Ya no hay lotes abiertos. Mira quién falta por pagar y entrega los lotes.',
-  'No lot is open any more. Send winners to a cashier.':
-    'Ya no hay lotes abiertos. Envía a los ganadores a la caja.',
   'As usual where the sale is held': 'El habitual en el lugar de la venta',
 }
