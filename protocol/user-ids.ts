@@ -17,6 +17,9 @@ export const userIdRule =
 
 export const isEncodedUserId = (subject: string): boolean => subject.startsWith(prefix)
 
+/** Whether a subject belongs to an identity provider (server/engine/auth/outside.ts). */
+export const isOutside = (subject: string): boolean => !isEncodedUserId(subject) && /^exth?:/.test(subject)
+
 /** Returns text that breaks `userIdRule` unchanged, so that `isId` refuses it. */
 export function encodeUserId(text: string): SubjectId {
   if (idShape.test(text)) return text

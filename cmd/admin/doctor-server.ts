@@ -85,7 +85,7 @@ export async function checkServer(url: string, data: string, io: Io): Promise<re
     (await read<SimulatedLotsBody>(simulationPath, searchWaitMs, { dryRun: true }).catch(() => undefined))
   const marketplace =
     open &&
-    (await read<SellersBody>('/marketplace/sellers?entries=true', searchWaitMs).catch(() => undefined))
+    (await read<SellersBody>('/marketplace/sellers?entries=true&review=true', searchWaitMs).catch(() => undefined))
   return [
     ...(isRefused ? [notSignedIn] : []),
     ...checks,
@@ -97,6 +97,7 @@ export async function checkServer(url: string, data: string, io: Io): Promise<re
     ...(unfinished?.work ?? []).map(judgeWork),
     ...(unsent?.refunds ?? []).map(judgeUnsentRefund),
     ...(simulated?.lots ?? []).map(judgeSimulatedLot),
+    ...judgeEarlierSellers(marketplace?.review),
     ...(marketplace?.entries ?? []).map(judgeSellerEntry),
     ...(failed.has(simulationPath) ? [simulationUnknown] : []),
   ]
@@ -188,6 +189,22 @@ function judgeSimulatedLot(lot: SimulatedLotsBody['lots'][number]): Finding {
   const problem = `${title} (${auctionId}) is a real lot with a simulated ${steps.filter(Boolean).join(' and ')}`
   const text = `${problem}. Undo that with martillo after-sale undo-simulation ${auctionId}`
   return { name: 'simulation', state: 'warning', text: text.replace(/\p{C}/gu, '') }
+}
+
+function judgeEarlierSellers(review: SellersBody['review']): Finding[] {
+  const { trustedUntil, unlisted = [] } = review ?? {}
+  const powers =
+    trustedUntil === undefined
+      ? 'Their sales have only the powers of an independent seller'
+      : `Their existing sales keep the powers of staff until ${new Date(trustedUntil).toISOString().slice(0, 10)}`
+
+  return unlisted
+    .filter(({ isEarlier }) => isEarlier)
+    .map(({ id }) => ({
+      name: 'seller',
+      state: 'warning',
+      text: `${id} has created a sale, an item or a consignor, and is not known as staff. ${powers}. If they are one of your people, vouch for them on the office's Marketplace page`,
+    }))
 }
 
 function judgeSellerEntry(entry: SellerEntry): Finding {

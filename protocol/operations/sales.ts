@@ -174,7 +174,7 @@ export const saleOperations = {
     body: 'batchLots',
     status: 200,
     answer: lotBatchBody,
-    refusals: held,
+    refusals: [...held, 'limit_exceeded'],
   },
   listLots: {
     method: 'GET',

@@ -111,6 +111,12 @@ export const serverSection = configSection(
       is: flag().default(true),
       doc: "Whether the identity provider's tokens must have an `aud`. An `aud` other than authorityAudience is always rejected",
     },
+    tokenSellersAreStaff: {
+      is: flag().default(false),
+      doc:
+        "The identity provider's sellers are your own staff, and their sales are the house's. Set it only for your " +
+        "organisation's own directory",
+    },
     tokenRolesClaim: {
       is: text().default('roles'),
       doc: "Claim that holds the roles in the identity provider's tokens, such as roles, scope or realm_access.roles",

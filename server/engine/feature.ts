@@ -1,7 +1,7 @@
 /** What a feature adds to a server, what the engine offers it, and the little that the engine asks of the office. */
 
 import type { Metrics } from '../../lib/runtime/metrics.ts'
-import type { AuctionId, SaleId, SubjectId } from '../../protocol/ids.ts'
+import type { AuctionId, SaleId } from '../../protocol/ids.ts'
 import type { OperationId } from '../../protocol/operations/index.ts'
 import type { Cluster } from '../../state-cluster/engine.ts'
 import type { FindStaffed } from './access/policy.ts'
@@ -71,8 +71,8 @@ export interface Office extends OpenFeatures {
   readonly buildPayUrl?: Call['buildPayUrl']
   readonly sessionRecords?: SessionRecords
   readonly findStaffed?: FindStaffed | undefined
-  /** Rejects with `ClusterError`. If absent, every seller belongs to the house. */
-  readonly isIndependentSeller?: (sellerId: SubjectId) => Promise<boolean>
+  /** Rejects with `ClusterError`. If absent, every sale is the house's. */
+  readonly isIndependentSale?: (saleId: SaleId) => Promise<boolean>
 }
 
 /** The engine's running parts, for handlers and jobs. */

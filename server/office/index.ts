@@ -5,6 +5,7 @@ import type { MailConfig } from '../../lib/mail/settings.ts'
 import type { ReadFreeBytes } from '../../lib/runtime/free-space.ts'
 import type { TextConfig } from '../../lib/texts/settings.ts'
 import type { Readiness } from '../../protocol/operating/readiness.ts'
+import { isFullyTrusted } from '../../protocol/sales/seller-standing.ts'
 import { reads } from '../../state-cluster/office.ts'
 import type { ServerConfig } from '../engine/config.ts'
 import { type Engine, type Feature, type Office, openFeatures } from '../engine/feature.ts'
@@ -23,7 +24,7 @@ import { billing } from './billing/feature.ts'
 import { listPushCorrections, writePushNote } from './billing/push-note.ts'
 import { AccountWarnings } from './directory/account-warnings.ts'
 import { peopleHandlers } from './directory/routes.ts'
-import { readStanding } from './directory/seller-standings.ts'
+import { readListing, readStanding } from './directory/seller-standings.ts'
 import { Intents } from './intents.ts'
 import { mail } from './mail/feature.ts'
 import { createListingWatcher } from './mail/interest-matching.ts'
@@ -191,7 +192,10 @@ export function openOffice(engine: Engine, options: OfficeOptions): Office & Off
       readEndedLinks: (afterMs) => directCluster.read(reads.endedLinks, { afterMs }),
     },
     findStaffed: async (cluster, bookId) => (await cluster.read(reads.billingBook, { bookId })).book,
-    isIndependentSeller: async (sellerId) => (await readStanding(directCluster, sellerId)) !== 'house',
+    async isIndependentSale(saleId) {
+      const sale = await readListing(directCluster, saleId)
+      return sale !== undefined && !isFullyTrusted(await readStanding(directCluster, sale))
+    },
     get buildPayUrl() {
       return context.cards && mailLinks.buildPayUrl
     },

@@ -96,6 +96,8 @@ export class SecrecyRun {
     this.#tokens.set('operator', (await readFile(join(dataDir, 'operator.token'), 'utf8')).trim())
     for (const [subject, role] of Object.entries({ ...observers, ...entitled })) {
       if (role === '' || role === 'operator') continue
+      if (role === 'seller')
+        await this.arrange('operator', '/marketplace/sellers', { subject, name: subject, vouched: true })
       const { token } = await this.arrange('operator', '/tokens', { subject, roles: [role] })
       this.#tokens.set(subject, token as string)
     }

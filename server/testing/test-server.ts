@@ -206,8 +206,20 @@ export class TestHouse<Backend extends Cluster = MemoryCluster> {
     return answer.status === 204 ? undefined : answer.body
   }
 
-  /** Issues a token through the server's API, also for a member of staff. */
+  /**
+   * Issues a token through the server's API, also for a member of staff. In a house without a fee, a plain seller stands for one
+   * of its own people, so the operator vouches for them.
+   */
   async tokenFor(subject: string, ...roles: readonly string[]): Promise<string> {
+    const isPlainSeller =
+      roles.includes('seller') && !roles.includes('operator') && !subject.startsWith('staff:')
+    if (isPlainSeller && (await this.call(this.operatorToken, 'showPlatformFee')).fee === null)
+      await this.call(this.operatorToken, 'saveSeller', { body: { subject, name: subject, vouched: true } })
+    return await this.plainTokenFor(subject, ...roles)
+  }
+
+  /** Like `tokenFor`, but vouches for nobody. */
+  async plainTokenFor(subject: string, ...roles: readonly string[]): Promise<string> {
     const answer = await this.ask('/tokens', {
       token: this.operatorToken,
       body: { subject, roles, houseId: true },

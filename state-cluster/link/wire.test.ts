@@ -405,6 +405,8 @@ describe('the link on the wire', () => {
       actPreview: { bookId: 'spring', act: 'block' as const, bidderId: 'bob' as SubjectId },
       swapPreview: { bookId: 'spring', paddle: 1, withPaddle: 2 },
       siteWebhooks: {},
+      groupSellers: { groupId: group(1) },
+      unfinishedLots: { groupId: group(1), sellerId: 'sam' as SubjectId },
       lotFeed: { groupId: group(1), after: 5 },
       arrivals: { bookId: 'spring' },
       waitingPledges: { bookId: 'spring' },

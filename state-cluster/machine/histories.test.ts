@@ -766,6 +766,16 @@ function sharedRecord(): EntryTuple[] {
   return scene.entries
 }
 
+/** The switch to `own_sales`, and operators who become known afterwards, some of them twice. */
+function ownSellers(): EntryTuple[] {
+  const scene = new Sale()
+  scene.ask({ type: 'configure_house', settings: scene.state.house.settings, features: [55] })
+  for (let at = 0; at < 24; at++)
+    scene.ask({ type: 'note_own_seller', operatorId: `boss-${at % 20}` as SubjectId })
+  scene.ask({ type: 'note_own_seller', isProviderStaff: true })
+  return scene.entries
+}
+
 const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-a-sale': sale,
   'v1-owners': owners,
@@ -827,6 +837,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-unreachable': () => withFeatures(49, playUnreachable),
   'v1-returning-bidders': () => withFeatures(54, playReturningBidders),
   'v1-shared-record': sharedRecord,
+  'v1-own-sellers': ownSellers,
   'v1-interests': playInterests,
   'v1-delivered-notices': playDeliveredNotices,
   'v1-staff-jobs': playStaffJobs,

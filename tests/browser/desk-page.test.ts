@@ -1,4 +1,5 @@
 /** The auctioneer's desk in Chromium: a clerk runs a sale with the keyboard, and a second screen follows. */
+
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { SubjectId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
@@ -14,6 +15,7 @@ import {
   waitForText,
 } from '../support/journey.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { vouchFor } from '../support/vouch.ts'
 
 const here = hasChromium()
 const dataDir = temporaryFolder()
@@ -39,6 +41,7 @@ async function openSale(mode?: 'live', terms: object = {}) {
   const operator = houseHttp(house.url, house.operatorToken())
   const tokenOf = async (subject: string, role: 'seller' | 'bidder'): Promise<string> =>
     (await operator.issueToken({ subject: subject as SubjectId, roles: [role] })).token
+  await vouchFor(operator, 'abe')
   const token = await tokenOf('abe', 'seller')
   const seller = houseHttp(house.url, token)
   const sale = await seller.createSale({

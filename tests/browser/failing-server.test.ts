@@ -1,4 +1,5 @@
 /** A bidder on a phone, in Chromium, whose server freezes, is cut off, dies or restarts near the close. */
+
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import type { HouseHttp } from '../../clients/core/index.ts'
@@ -19,6 +20,7 @@ import {
 import { keepScreenshot } from '../support/screenshots.ts'
 import type { Station } from '../support/station.ts'
 import { TcpProxy } from '../support/tcp-proxy.ts'
+import { vouchFor } from '../support/vouch.ts'
 
 const here = hasChromium()
 const folder = temporaryFolder()
@@ -39,6 +41,7 @@ async function issueToken(
   subject: string,
   role: 'bidder' | 'seller' = 'bidder',
 ): Promise<string> {
+  if (role === 'seller') await vouchFor(operator, subject)
   return (await operator.issueToken({ subject: subject as SubjectId, roles: [role] })).token
 }
 

@@ -2,6 +2,7 @@
  * What follows a sale as its buyer and its seller meet it, in Chromium: on the page of the lot, of the order, and under their
  * account. Left out, and said so, where Chromium is not installed or no PostgreSQL runs.
  */
+
 import { chmodSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -14,6 +15,7 @@ import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { call, type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 import { keepScreenshot } from '../support/screenshots.ts'
+import { vouchFor } from '../support/vouch.ts'
 import { findingsOn } from './views.ts'
 
 const here = hasChromium() && hasPostgres
@@ -85,6 +87,7 @@ const fits = async (page: Page): Promise<boolean> =>
 
 test.runIf(here)('AFTER14 a lot that is bought is delivered, on the page, within seconds', async () => {
   const operator = houseHttp(house.url, house.operatorToken())
+  await vouchFor(operator, 'sara')
   const { token: sellerToken } = await operator.issueToken({
     subject: 'sara' as SubjectId,
     roles: ['seller'],
@@ -207,6 +210,7 @@ test.runIf(here)(
   'AFTER30 the seller marks an order on its page and in the office, and the buyer sees it',
   async () => {
     const operator = houseHttp(manual.url, manual.operatorToken())
+    await vouchFor(operator, 'sara')
     const { token: sellerToken } = await operator.issueToken({
       subject: 'sara' as SubjectId,
       roles: ['seller'],

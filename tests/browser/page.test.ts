@@ -2,6 +2,7 @@
  * The bidder's pages in Chromium: the auction list, a live auction, registering, bidding, being outbid, a
  * server restart, and a sale with a paddle. Skipped if Chromium is not installed.
  */
+
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { SubjectId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
@@ -17,6 +18,7 @@ import {
   temporaryFolder,
   until,
 } from '../support/processes.ts'
+import { vouchFor } from '../support/vouch.ts'
 
 const here = hasChromium()
 const dataDir = temporaryFolder()
@@ -189,6 +191,7 @@ test.runIf(here)(
   'PADDLE1, PADDLE3, SALE5, SALE7, SALE8, SALE10, SALE11, CLERK8 a person joins a sale, is approved, sees what a lot costs, bids within its limit and wins',
   async () => {
     const operator = houseHttp(house.url, house.operatorToken())
+    await vouchFor(operator, 'abe')
     const { token } = await operator.issueToken({ subject: 'abe' as SubjectId, roles: ['seller'] })
     const seller = houseHttp(house.url, token)
     const sale = await seller.createSale({

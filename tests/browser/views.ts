@@ -5,6 +5,7 @@
  * The accessibility test and `npm run tool -- web:shots` both use this list. The server must run with
  * `--after-sale` and simulated providers.
  */
+
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import type { HouseHttp } from '../../clients/core/index.ts'
@@ -13,6 +14,7 @@ import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import type { Browser, Page } from '../support/browser.ts'
 import { call, type House, until } from '../support/processes.ts'
+import { vouchFor } from '../support/vouch.ts'
 
 export const screens = { desktop: { width: 1280, height: 900 }, phone: { width: 390, height: 844 } } as const
 
@@ -71,6 +73,7 @@ export async function addLots(http: HouseHttp, saleId: SaleId, count: number): P
 
 export async function tokenFor(house: House, subject: string, role: 'seller' | 'bidder'): Promise<string> {
   const operator = houseHttp(house.url, house.operatorToken())
+  if (role === 'seller') await vouchFor(operator, subject)
   return (await operator.issueToken({ subject: subject as SubjectId, roles: [role] })).token
 }
 

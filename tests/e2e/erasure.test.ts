@@ -70,6 +70,7 @@ test('after an erasure no response, export, log or side file has the details, an
   }
   const run = async (token: string, ...args: string[]) =>
     succeeded(await martillo([...args, '--url', house.url, '--token', token])).stdout
+  await must(operator, 'POST', '/marketplace/sellers', { subject: 'sam', name: 'sam', vouched: true })
   const { token: seller = '' } = await must(operator, 'POST', '/tokens', {
     subject: 'sam',
     roles: ['seller'],

@@ -78,6 +78,7 @@ beforeAll(async () => {
     aude: 'auditor',
   }))
     tokens[subject] = (await must('operator', '/tokens', { subject, roles: [role] }))['token'] as string
+  await must('operator', '/marketplace/sellers', { subject: 'sam', name: 'sam', vouched: true })
   const { id = '', token = '' } = await must('nobody', '/buyers', {
     name: 'Ann Smith',
     interests: ['clocks'],

@@ -1,4 +1,5 @@
 /** Orders whose steps have no provider, and the cases in which those steps are simulated. */
+
 import { chmodSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -19,6 +20,7 @@ import {
   temporaryFolder,
 } from '../support/processes.ts'
 import { keptReleases, unpackRelease } from '../support/releases.ts'
+import { vouchFor } from '../support/vouch.ts'
 
 const patience = { timeout: 60_000 }
 
@@ -63,6 +65,7 @@ test.skipIf(!hasPostgres)(
     let operator = houseHttp(house.url, house.operatorToken())
     const issue = async (subject: string) =>
       (await operator.issueToken({ subject: subject as SubjectId, roles: ['seller'] })).token
+    await vouchFor(operator, 'sara')
     const sara = await issue('sara')
     const otherSeller = await issue('sam')
     const ada = await operator.registerBuyer({

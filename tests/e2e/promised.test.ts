@@ -79,6 +79,7 @@ beforeAll(async () => {
     tokens[subject] = (await ask('operator', 'POST', '/tokens', { subject, roles: [role] }))[
       'token'
     ] as string
+  await ask('operator', 'POST', '/marketplace/sellers', { subject: 'sam', name: 'sam', vouched: true })
   keys = save('keys', (await ask('', 'GET', '/ledger'))['policy'] as string)
 })
 afterAll(async () => {

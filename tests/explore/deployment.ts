@@ -334,6 +334,11 @@ export class Deployment {
     if (!this.#tokens.has(name)) {
       const own = readFileSync(join(this.#station.dataDir, 'operator.token'), 'utf8').trim()
       const body = { subject: caller.subject, roles: [caller.role] }
+      // Sam stands for one of the house's own people in the hints, so Sam's sales have the powers of staff.
+      if (caller.subject === 'sam') {
+        const seller = { subject: 'sam', name: 'Sam', vouched: true }
+        await this.#exchange({ method: 'POST', path: '/marketplace/sellers', body: seller }, own)
+      }
       this.#tokens.set(
         name,
         (await this.#exchange({ method: 'POST', path: '/tokens', body }, own)).body.token,

@@ -188,8 +188,9 @@ export const describeMissingCode = (): string =>
 export function sentenceFor(error: unknown): string {
   if (error instanceof ProblemError) {
     const { code, detail } = error.problem
-    // A marketplace refuses the seller too, so the usual sentence would be false.
-    const isPlatforms = code === 'not_the_seller' && detail?.includes('marketplace')
+    // A seller's standing can refuse them in their own sale, where the usual sentence would be false.
+    const isPlatforms =
+      (code === 'not_the_seller' || code === 'role_missing') && detail?.includes('marketplace')
     return (codesWithManyCauses.has(code) || isPlatforms) && detail !== undefined
       ? t`The request failed: ${detail}.`
       : sentenceOf(code)

@@ -37,6 +37,7 @@ import { SaleStaffPage, StaffPage } from './jobs/staff-page.tsx'
 import { LettersPage } from './letters/letters-page.tsx'
 import { LimitsNotice } from './limits-notice.tsx'
 import { MarketplacePage } from './marketplace/marketplace-page.tsx'
+import { EarlierSellersNotice } from './marketplace/vouching.tsx'
 import { OrdersPage } from './orders-page.tsx'
 import { OrganisationPage } from './organisation-page.tsx'
 import { OverviewPage } from './overview/overview-page.tsx'
@@ -90,6 +91,7 @@ export function Office({ route }: { readonly route: Route }): JSX.Element {
       <IncidentsNotice />
       {isOperator && <UnfinishedWorkNotice />}
       <LimitsNotice />
+      {isOperator && pageName(route) === 'office' && <EarlierSellersNotice />}
       {isOperator && pageName(route) !== 'ready' && !methods.data?.replaced && <ReadinessNotice />}
       {isOperator && methods.data?.upgradeWaits && <UpgradeNotice />}
       {pageName(route) !== 'payments' && <ProblemsNotice />}

@@ -28,9 +28,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Check in': 'Registrar llegada',
   'Ask this guest for their own name and details. Leave all three empty to keep the list’s.':
     'Pide al invitado su nombre y sus datos. Deja los tres vacíos para conservar los de la lista.',
-  'This guest already uses their account.': 'Este invitado ya usa su cuenta.',
-  'This guest shares a paddle with {0}, and at least one of them has bid or used their account.':
-    'Este invitado comparte paleta con {0}, y al menos uno de ellos ha pujado o usado su cuenta.',
+  'This guest shares a paddle with {0}.': 'Este invitado comparte paleta con {0}.',
   'The check-in is undone. Its sign-in code no longer works, and a phone that used it is signed out. Any bids stay until staff remove them.':
     'Se ha deshecho la llegada. Su código de acceso ya no sirve y, si un teléfono lo usó, se ha cerrado su sesión. Las pujas siguen hasta que el personal las quite.',
   'another guest': 'otro invitado',

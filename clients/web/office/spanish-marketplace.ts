@@ -4,14 +4,36 @@ export const spanish: Readonly<Record<string, string>> = {
   'Bidders appear here when they ask for a paddle.': 'Los postores aparecen aquí cuando piden una paleta.',
   'Lower the price': 'Bajar el precio',
   'Stop vouching': 'Retirar el aval',
-  'This seller lists lots and sells them to online bidders. To let a saleroom take floor bids and enter results, vouch for it.':
-    'Este vendedor publica lotes y los vende a postores en línea. Para que una sala acepte pujas presenciales e introduzca resultados, aválala.',
   Vouch: 'Avalar',
+  Sellers: 'Vendedores',
+  'Stop vouching for {0}? They and their staff can no longer add or check in guests, enter floor bids or enter results. Guests who signed in with a link from the door of their sales are signed out.':
+    '¿Retirar el aval a {0}? Este vendedor y su personal ya no podrán añadir ni registrar invitados, ni introducir pujas presenciales o resultados. Se cierra la sesión de quienes entraron con un enlace de la puerta de sus ventas.',
+  'Their live sale “{0}” is in progress.': 'Su venta en vivo «{0}» está en curso.',
+  'Vouched for': 'Avalado',
+  Independent: 'Independiente',
+  'Independent. Counted as staff before the upgrade':
+    'Independiente. Contaba como personal antes de la actualización',
+  'Independent. Existing sales keep the powers of staff until {0}':
+    'Independiente. Sus ventas existentes conservan los permisos del personal hasta {0}',
+  'Sellers who are neither operators nor invited staff appear here with their first listing.':
+    'Los vendedores que no son operadores ni personal invitado aparecen aquí con su primera publicación.',
+  'An independent seller lists lots and sells them to online bidders. Vouch for your own people, and for a saleroom that takes floor bids.':
+    'Un vendedor independiente publica lotes y los vende a postores en línea. Avala a tu propia gente y a las salas que aceptan pujas presenciales.',
+  'Id of a seller who has not listed yet': 'Identificador de un vendedor que aún no ha publicado',
+  'A refusal tells them their id.': 'El mensaje de rechazo le indica su identificador.',
+  'These sellers no longer count as staff: {0}. Their existing sales keep their powers until {1}. Vouch for those who are your own people.':
+    'Estos vendedores ya no cuentan como personal: {0}. Sus ventas existentes conservan sus permisos hasta {1}. Avala a los que sean de tu equipo.',
+  'This change could make a bid cost more. It voids the sealed or absentee bids that may have been left on the lots concerned, and their bidders are told.':
+    'Este cambio podría encarecer una puja. Anula las pujas cerradas o en ausencia que pueda haber en los lotes afectados, y se avisa a sus postores.',
+  'Save and void the bids': 'Guardar y anular las pujas',
+  'This lot has bids, so its reserve can only be removed.':
+    'Este lote tiene pujas, así que su reserva solo se puede quitar.',
+  'This lot has bids. You can correct its text and pictures, and remove its reserve.':
+    'Este lote tiene pujas. Puedes corregir su texto y sus imágenes, y quitar su reserva.',
+  'There is no sign-in link: {0}.': 'No hay enlace de acceso: {0}.',
   'Vouch for this seller': 'Avalar a este vendedor',
-  'Vouch for {0}? They and their staff can then add people, bid for them and enter results, and so could find a hidden maximum.':
-    '¿Avalar a {0}? Este vendedor y su personal podrán añadir personas, pujar por ellas e introducir resultados, y así podrían averiguar un máximo oculto.',
-  'You have vouched for this seller, so they can run a saleroom. Only operators record its money.':
-    'Has avalado a este vendedor, así que puede llevar una sala de subastas. Solo los operadores registran su dinero.',
+  'Vouch for {0}? They and their staff can then add people, bid for them and enter results, and so could find a hidden maximum. Without a platform fee, they also handle money and saved cards.':
+    '¿Avalar a {0}? Este vendedor y su personal podrán añadir personas, pujar por ellas e introducir resultados, y así podrían averiguar un máximo oculto. Sin comisión de la plataforma, también manejan el dinero y las tarjetas guardadas.',
   Marketplace: 'Plataforma',
   'No failures': 'Sin fallos',
   'Once there is a fee, sellers appear here with their next listing.':

@@ -14,14 +14,21 @@ import { useLive } from '../base/ui/use-live.ts'
 /** `undefined` outside a sale, and for operators. The role and the seller's own standing then decide. */
 export const SalePermissions = createContext<readonly string[] | undefined>(undefined)
 
+/** Whether the reader is an independent seller outside any sale. It reads nothing unless `isWanted`. */
+export function useIsIndependent(isWanted = true): boolean {
+  const { identity } = useApp()
+  const mayBe = isWanted && mayCreateSales(identity) && !identity?.roles.includes('operator')
+  const { data } = useLive(
+    async (http) => mayBe && (await callRoute(http, 'GET /marketplace/sellers', {})).isIndependent,
+    [mayBe],
+  )
+  return data === true
+}
+
 export function useMay(): (permission: Permission) => boolean {
   const { identity } = useApp()
   const held = useContext(SalePermissions)
-  const isUnknown = held === undefined && mayCreateSales(identity) && !identity?.roles.includes('operator')
-  const isIndependent = useLive(
-    async (http) => isUnknown && (await callRoute(http, 'GET /marketplace/sellers', {})).isIndependent,
-    [isUnknown],
-  ).data
+  const isIndependent = useIsIndependent(held === undefined)
 
   return (permission) => {
     if (permission === 'sales.create') return mayCreateSales(identity)

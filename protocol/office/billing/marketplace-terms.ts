@@ -9,3 +9,11 @@ export const vouchedOrigin = 'vouched'
 
 /** Webhooks of a marketplace's site. */
 export const siteWebhooksMax = 8
+
+/** What an entry of the register of consignors says about a seller. */
+export function describeEntry(
+  entry: { readonly inMarketplace?: true; readonly origin: string } | undefined,
+): 'vouched' | 'independent' | undefined {
+  if (!entry?.inMarketplace) return undefined
+  return entry.origin === vouchedOrigin ? 'vouched' : 'independent'
+}

@@ -37,6 +37,27 @@ const sellerEntry = z.object({
 })
 export type SellerEntry = z.output<typeof sellerEntry>
 
+const sellerReview = z.object({
+  unlisted: z
+    .array(
+      z.object({
+        id: subjectId,
+        name: z.string(),
+        isEarlier: z
+          .literal(true)
+          .exactOptional()
+          .describe('They created a sale, a single item or a consignor while every seller counted as staff'),
+      }),
+    )
+    .describe(
+      'Those who sell without being staff, and are not in `sellers`. Archived single items are not searched',
+    ),
+  liveSales: z
+    .array(z.object({ sellerId: subjectId, title: z.string() }))
+    .describe("The live sales in progress that are not the house's"),
+  trustedUntil: instantMs.exactOptional().describe('Until then, earlier sales keep the powers of staff'),
+})
+
 export const sellersBody = z.object({
   sellers: z.array(sellerBody),
   isIndependent: z
@@ -49,6 +70,7 @@ export const sellersBody = z.object({
     .describe(
       `With \`entries=true\`: the first ${sellerEntriesMax} entries of sellers for whom nobody has vouched`,
     ),
+  review: sellerReview.exactOptional().describe('With `review=true`'),
 })
 export type SellersBody = z.output<typeof sellersBody>
 

@@ -9,7 +9,7 @@ import { reads, type StaffTerms } from '../../../state-cluster/engine.ts'
 import type { Call } from '../http/route.ts'
 import type { Fields } from './fields.ts'
 import { findReserveEditFault } from './hidden-reserve.ts'
-import { isTrustedWith, may } from './policy.ts'
+import { adviseOnTrust, isTrustedWith, may } from './policy.ts'
 
 /** Only an open English lot shows all its bids. Any other may hold sealed or absentee ones. */
 export const mayHoldBids = ({ hasBids, status, terms }: StaffTerms): boolean =>
@@ -23,11 +23,14 @@ async function findRaiseFault(
   if ((chargeClass === undefined && reserve === undefined) || may(identity, 'purchases.assign'))
     return undefined
   const lot = await cluster.read(reads.staffTerms, { auctionId })
-  if (lot === undefined || isTrustedWith(identity, 'purchases.assign', lot)) return undefined
+  if (lot === undefined) return undefined
+  const listing = { sellerId: lot.sellerId, listedAs: lot.listedAs }
+  if (isTrustedWith(identity, 'purchases.assign', listing)) return undefined
+  const advice = adviseOnTrust(identity, 'purchases.assign', listing)
 
   // The price follows a lowered reserve as far as the leader's maximum, so steps would find that maximum.
   if (lot.hasBids && typeof reserve === 'number' && reserve !== lot.terms.reserve)
-    return 'after a bid, you can remove the reserve but not change it: ask an operator of the marketplace'
+    return `after a bid, you can remove the reserve but not change it: ${advice}`
 
   const saleId = lotOfId(auctionId)?.saleId
   if (saleId === undefined || chargeClass === undefined || chargeClass === (lot.terms.chargeClass ?? null))
@@ -35,7 +38,7 @@ async function findRaiseFault(
   const sale = await cluster.read(reads.sale, { saleId })
   return sale?.paddles === 0 || !mayHoldBids(lot)
     ? undefined
-    : 'this lot may have bids, so only an operator of the marketplace can change its charge class'
+    : `this lot may have bids, so you cannot change its charge class: ${advice}`
 }
 
 /** Says why the caller may not edit a lot or an auction in this way, or returns `undefined`. */

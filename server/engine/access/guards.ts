@@ -16,7 +16,7 @@ import type { Call, Resources } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import type { Fields } from './fields.ts'
 import { missingAnswer, missingAuction } from './missing-auction.ts'
-import { hasIdOfStaff, isStaff, isTrustedWith, may, type Staffed } from './policy.ts'
+import { adviseOnTrust, hasIdOfStaff, isStaff, isTrustedWith, may, type Staffed } from './policy.ts'
 import { findSale } from './sale-access.ts'
 
 export interface Admitted<Resource = unknown> {
@@ -50,12 +50,12 @@ export function refuseInSale(
   within: Staffed,
   what = 'this',
 ): HttpAnswer {
-  const whom = isTrustedWith(identity, permission, within)
-    ? 'the seller of the sale or an operator'
-    : 'an operator of the marketplace'
+  const advice = isTrustedWith(identity, permission, within)
+    ? 'ask the seller of the sale or an operator'
+    : adviseOnTrust(identity, permission, within)
   return problemAnswer('not_the_seller', {
     detail: isStaff(identity, within)
-      ? `${what} needs the permission ${permission}: ask ${whom}`
+      ? `${what} needs the permission ${permission}: ${advice}`
       : 'only the seller of the sale, its auctioneers and operators may do this',
   })
 }
@@ -75,7 +75,7 @@ export function refuseFields(
 }
 
 function refuseRole({ identity }: Call, permission: Permission): HttpAnswer {
-  const advice = isTrustedWith(identity, permission) ? '' : ': ask an operator of the marketplace'
+  const advice = isTrustedWith(identity, permission) ? '' : `: ${adviseOnTrust(identity, permission)}`
   return problemAnswer('role_missing', { detail: `this needs the permission ${permission}${advice}` })
 }
 

@@ -16,12 +16,19 @@ import {
   salePermissions,
 } from '../../../protocol/http/permissions.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
+import { demoSellerId } from '../../../protocol/sales/demo.ts'
+import {
+  decideStanding,
+  isFullyTrusted,
+  type Listing,
+  type SellerStanding,
+} from '../../../protocol/sales/seller-standing.ts'
 import type { Role } from '../../../protocol/socket/server-frames.ts'
 import type { StreamName } from '../../../protocol/socket/streams.ts'
 import type { Cluster, SaleView } from '../../../state-cluster/engine.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
-import { owns, subjectOf } from '../auth/caller.ts'
-import type { Standing } from '../auth/standings.ts'
+import { actsAs, owns, subjectOf } from '../auth/caller.ts'
+import { invitedPrefix } from './revoked.ts'
 
 /** The identity of the server itself, when it reads for a mail, a pay link or a job. It holds every permission. */
 export const theServer = Symbol('the server')
@@ -30,11 +37,11 @@ export const theServer = Symbol('the server')
 export type Principal = Identity | typeof theServer | undefined
 
 /** Something that has staff: a sale, its book, or a standalone auction. */
-export type Staffed = SaleView | StaffedBook | { readonly sellerId: SubjectId }
+export type Staffed = SaleView | StaffedBook | Listing
 
 /** The office's book of a sale keeps the sale's staff, also after the sale is removed. */
-interface StaffedBook extends Pick<SaleView['terms'], 'auctioneers' | 'staff'> {
-  readonly sellerId: SubjectId
+interface StaffedBook extends Listing, Pick<SaleView['terms'], 'auctioneers' | 'staff'> {
+  readonly kind: 'sale' | 'auction'
   /** The platform collects the money, and owes it to the seller. */
   readonly isMarketplace?: true
   /** The book has sold without a fee, so its seller collects the money. */
@@ -91,21 +98,56 @@ const holders: Readonly<Partial<Record<Permission, readonly Role[]>>> = {
   ...rolePermissions,
 }
 
-function listPositions(subject: SubjectId, within: Staffed): readonly (keyof typeof grants)[] {
-  if (within.sellerId === subject) return ['seller']
+type Position = keyof typeof grants
+
+function listJobs(subject: SubjectId, within: Staffed): readonly Position[] {
   const terms = 'terms' in within ? within.terms : within
   if (!('auctioneers' in terms)) return []
   const jobs = terms.staff?.find(({ id }) => id === subject)?.jobs ?? []
   return terms.auctioneers.includes(subject) ? ['auctioneer', ...jobs] : jobs
 }
 
-/** The standing of the seller of `within`, which decides for all of its staff but operators. Without `within`, the caller's own. */
-export function findStanding(who: Principal, within?: Pick<Staffed, 'sellerId'>): Standing {
-  if (typeof who !== 'object' || who.standings === undefined || hasRole(who, 'operator')) return 'house'
-  // An unknown seller may be an operator, or a stranger who listed before the fee. The caller's own standing then decides.
-  return (
-    (within && who.standings.find(within.sellerId)) ?? who.standings.find(subjectOf(who)) ?? 'independent'
-  )
+function listPositions(who: Identity, within: Staffed): readonly Position[] {
+  const subject = subjectOf(who)
+  return within.sellerId === subject && !hasLeftHouse(who, within) ? ['seller'] : listJobs(subject, within)
+}
+
+/** Whether the caller listed this for the house, and is no longer one of its people. Invited staff lose their tokens instead. */
+function hasLeftHouse(who: Identity, listing: Listing): boolean {
+  const known = who.standings?.known
+  if (known === undefined || who.isProviderStaff || subjectOf(who).startsWith(invitedPrefix)) return false
+  if (decideStanding(known, listing) !== 'house') return false
+  if (listing.listedAs === 'house') return true
+
+  // Nothing says with which token an earlier listing was made, so it may always have been a plain seller's.
+  const isVouched = known.findEntry(listing.sellerId) === 'vouched'
+  return known.hasOwnSales && !isVouched && (known.hasFee || !known.trustsEarlier)
+}
+
+/** A caller always has a standing, even in a sale whose own is unknown. */
+export type Standing = Exclude<SellerStanding, 'unknown'>
+
+/** The standing that a new listing of the caller would have. */
+function findOwnStanding(who: Identity): Standing {
+  const known = who.standings?.known
+  const sellerId = subjectOf(who)
+  if (known === undefined || who.isProviderStaff || sellerId === demoSellerId) return 'house'
+  if (known.isInvited(sellerId) && known.findEntry(sellerId) === undefined) return 'house'
+
+  const standing = decideStanding(known, {
+    sellerId,
+    listedAs: known.hasOwnSales ? 'independent' : undefined,
+  })
+  return standing === 'unknown' ? 'independent' : standing
+}
+
+/** The standing of `within`, which decides for all of its staff but operators. Without `within`, the caller's own. */
+export function findStanding(who: Principal, within?: Listing): Standing {
+  if (typeof who !== 'object' || hasRole(who, 'operator')) return 'house'
+  const known = who.standings?.known
+  const standing = within && known ? decideStanding(known, within) : 'unknown'
+  // An unknown seller may be an operator or a stranger. The house's own people can work there, and nobody else gains.
+  return standing === 'unknown' ? findOwnStanding(who) : standing
 }
 
 /** Where the platform holds a seller's money, only its operators say that money has moved, or give any of it away. */
@@ -117,21 +159,48 @@ const keptByPlatform: readonly Permission[] = [
   'payouts.record',
 ]
 
-/** An independent seller collects the money of a book that sold before the fee, and records that. */
+/** Where no fee applies, an independent seller collects the money, and records that. */
 const ownTill: readonly Permission[] = ['payments.record', 'refunds.record']
 
-/** Whether a seller's standing lets them or their staff hold the permission. Their position must still grant it. */
-export function isTrustedWith(who: Principal, permission: Permission, within?: Staffed): boolean {
-  const standing = findStanding(who, within)
-  const isMarketplace = within !== undefined && 'isMarketplace' in within
-  if (standing === 'house' && !isMarketplace) return true
+function collectsItself(who: Principal, within: Staffed | undefined): boolean {
+  if (within === undefined || 'isMarketplace' in within) return false
+  if ('hasSoldWithoutFee' in within) return true
 
-  const collectsItself = within !== undefined && 'hasSoldWithoutFee' in within
-  if (standing === 'independent')
-    return independentPermissions.includes(permission) || (collectsItself && ownTill.includes(permission))
-  // Saved cards belong to the platform's Stripe account, whoever collects.
-  return permission !== 'cards.charge' && (collectsItself || !keptByPlatform.includes(permission))
+  // A sale may take deposits before it sells. A single item may be a reverse auction, whose owner is the payer.
+  const isSale = 'kind' in within ? within.kind === 'sale' : 'paddles' in within
+  return isSale && typeof who === 'object' && who.standings?.known?.hasFee === false
 }
+
+function standingAllows(
+  standing: Standing,
+  who: Principal,
+  permission: Permission,
+  within?: Staffed,
+): boolean {
+  if (isFullyTrusted(standing) && !(within !== undefined && 'isMarketplace' in within)) return true
+
+  const hasTill = collectsItself(who, within)
+  if (standing === 'independent')
+    return independentPermissions.includes(permission) || (hasTill && ownTill.includes(permission))
+  // Saved cards belong to the platform's Stripe account, whoever collects.
+  return permission !== 'cards.charge' && (hasTill || !keptByPlatform.includes(permission))
+}
+
+/** Whether a seller's standing lets them or their staff hold the permission. Their position must still grant it. */
+export const isTrustedWith = (who: Principal, permission: Permission, within?: Staffed): boolean =>
+  standingAllows(findStanding(who, within), who, permission, within)
+
+/** Says what an operator must do for a caller whose standing lacks the permission. */
+export function adviseOnTrust(who: Principal, permission: Permission, within?: Staffed): string {
+  const hasFee = typeof who === 'object' && who.standings?.known?.hasFee === true
+  return standingAllows(hasFee ? 'vouched' : 'trusted', who, permission, within)
+    ? `ask an operator to vouch for the seller ${within?.sellerId ?? subjectOf(who)} on the office's marketplace page`
+    : 'ask an operator of the marketplace'
+}
+
+/** Staff write why they hold a lot. That is for the house, and not for an independent seller, who can neither hold nor lift. */
+export const mayReadHoldReason = (who: Principal, within: Staffed): boolean =>
+  may(who, 'money.read') || isTrustedWith(who, 'purchases.hold', within)
 
 function holdsByRole(who: Identity, permission: Permission): boolean {
   if (hasRole(who, 'bookkeeper') && bookkeeperPermissions.includes(permission)) return true
@@ -148,7 +217,7 @@ export function may(who: Principal, permission: Permission, within?: Staffed): b
 
   // An id grants nothing by itself, so a position counts only with the role.
   if (within === undefined || !hasRole(who, 'seller')) return false
-  const isGranted = listPositions(subjectOf(who), within).some((one) => grants[one].has(permission))
+  const isGranted = listPositions(who, within).some((one) => grants[one].has(permission))
   return isGranted && isTrustedWith(who, permission, within)
 }
 
@@ -157,7 +226,7 @@ export const isStaff = (who: Principal, within: Staffed): boolean => may(who, 's
 
 /** Whether the caller's id has a position, whatever their roles. The state machine knows no roles, and takes them for staff. */
 export const hasIdOfStaff = (who: Principal, within: Staffed): boolean =>
-  typeof who === 'object' && listPositions(subjectOf(who), within).length > 0
+  typeof who === 'object' && (actsAs(who, within.sellerId) || listJobs(subjectOf(who), within).length > 0)
 
 export const listPermissions = (who: Principal, within: Staffed): SalePermission[] =>
   everySalePermission.filter((one) => may(who, one, within))

@@ -50,6 +50,8 @@ export interface Policy {
   readonly findStoredId?: FindStoredId
   /** Runs before the guard for a seller's token, and brings `Identity.standings` up to date. */
   readonly prepareCaller?: (call: Pick<Call, 'cluster'>) => Promise<void>
+  /** Runs after an audited act of an operator or of the provider's staff has succeeded. It must not reject. */
+  readonly noteOwnCaller?: (call: Call) => Promise<void>
   /** Runs after the read barrier, which may have brought a revocation of the caller's token. */
   readonly recheckCaller?: (call: Call) => Verdict
 }

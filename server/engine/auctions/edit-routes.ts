@@ -8,11 +8,13 @@ import { assert } from '../../../lib/runtime/assert.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
-import type { Cluster, Command } from '../../../state-cluster/engine.ts'
+import { type Cluster, type Command, reads } from '../../../state-cluster/engine.ts'
+import { markEdit } from '../access/listed-as.ts'
 import { readChanged } from '../access/sale-access.ts'
+import { hasRole } from '../auth/auth.ts'
 import type { ServerConfig } from '../config.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../http/answers.ts'
-import { actorOf, propose } from '../http/call-parts.ts'
+import { actorOf, identityOf, propose } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { buildPatch, buildPrivate } from './auction-terms.ts'
@@ -34,6 +36,8 @@ async function editAuction(
 ): Promise<HttpAnswer> {
   const auctionId = call.params['id'] as AuctionId
   const before = changes.increments === null ? await readChanged(call, auctionId) : undefined
+  const caller = identityOf(call)
+  const stored = hasRole(caller, 'operator') ? undefined : await cluster.read(reads.staffTerms, { auctionId })
   const command: Command = {
     type: 'edit_auction',
     ...actorOf(call),
@@ -43,6 +47,7 @@ async function editAuction(
     ...(reason !== undefined && { reason }),
     ...(lot !== undefined && lot !== lotOfId(auctionId)?.number && { lot }),
     ...buildPrivate(changes),
+    ...markEdit(caller, stored),
   }
   const reply = await propose(cluster, cluster.groupOf(auctionId), command, call.span)
   if (!reply.ok) return rejectionAnswer(reply)

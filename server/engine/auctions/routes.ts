@@ -10,6 +10,7 @@ import { pageLimitMax } from '../../../protocol/limits.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import type { AuctionView, Cluster, Command, Expected, SaleView } from '../../../state-cluster/engine.ts'
 import { reads, termsFault } from '../../../state-cluster/engine.ts'
+import { chooseListedAs, markListing } from '../access/listed-as.ts'
 import { missingAnswer, missingAuction } from '../access/missing-auction.ts'
 import { firstGroup } from '../access/revoked.ts'
 import { findPreview, pickStaffRole, readChanged } from '../access/sale-access.ts'
@@ -164,13 +165,14 @@ export async function createAuction(
   const fault = termsFault(terms)
   if (fault !== undefined) return problemAnswer('terms_invalid', { detail: fault })
   const serverId = config.serverId as ServerId
+  const owner = sale ? {} : await markListing(cluster, auctionId, chooseListedAs(identityOf(call)))
   const command: Command = {
     type: 'create_auction',
     subject,
     ...requestOf(call),
     auctionId,
     serverId,
-    terms,
+    terms: { ...terms, ...owner },
     ...buildPrivate(body),
     ...(sale && pickStaffRole(identityOf(call), sale)),
   }

@@ -48,6 +48,8 @@ export interface Identity extends Caller, SessionLimits {
   readonly issuedAtMs: number
   /** True if this deployment signed the token, and false if an identity provider did. */
   readonly isOwn: boolean
+  /** An identity provider signed the token, and the settings declare its sellers to be staff. */
+  readonly isProviderStaff?: true
   /** The newest sign-out that the issuing server knew (sign-outs.ts). */
   readonly seen?: number
   /** This server's standings of sellers, which the policy asks. Absent in an identity that came from no token. */
@@ -62,6 +64,8 @@ export interface SessionLimits {
   readonly sponsor?: Sponsor | undefined
   /** A volunteer has jobs in other people's sales, and creates none. */
   readonly jobsOnly?: true | undefined
+  /** A member of staff registered this buyer, and so has seen the token. */
+  readonly fromStaff?: true | undefined
   /** A buyer signed in through their address or their number, with a code or an invitation. */
   readonly way?: 'email' | 'phone' | undefined
 }
@@ -107,6 +111,8 @@ export interface Authority {
   /** The claim that lists roles. `roles` maps its values to Martillo's roles. */
   readonly rolesClaim: string
   readonly roles: RoleMapping
+  /** Its sellers are the house's staff. */
+  readonly sellersAreStaff?: boolean
 }
 
 /**
@@ -180,7 +186,7 @@ export class Tokens {
   /** Copied from the buyers' records. */
   readonly #ended = new Map<SubjectId, EndedSessions>()
   /** A copy of the access domain's `cutoffs`. */
-  readonly #linkCutoffs = new Map<SubjectId, number>()
+  readonly #linkCutoffs = new Map<string, number>()
 
   constructor(options: TokenOptions) {
     const { authority, clock, logger } = options
@@ -288,18 +294,18 @@ export class Tokens {
     return known?.tokensValidAfterMs !== ended.tokensValidAfterMs || known.spared?.way !== ended.spared?.way
   }
 
-  /** Refuses the sessions from clerks' links that began before `cutoffMs`, for this guest or by this clerk. */
+  /** Refuses the sessions from clerks' links that began before `cutoffMs`, for this guest, by this clerk or in this sale. */
   endLinkSessions(subject: SubjectId, cutoffMs: number): void {
     this.#linkCutoffs.set(subject, Math.max(cutoffMs, this.#linkCutoffs.get(subject) ?? 0))
   }
 
-  #isLinkOver(guest: SubjectId, { issuer, sinceMs }: LinkScope): boolean {
+  #isLinkOver(guest: SubjectId, { issuer, saleId, sinceMs }: LinkScope): boolean {
     return (
       this.#options.clock.nowMs() >= sinceMs + limits.linkSessionMs ||
       sinceMs <= (this.#revoked.get(issuer) ?? 0) ||
       // The clerk would gain the other record. A practice guest's own session has no clerk.
       (issuer !== guest && this.merges.hasJoined(guest, sinceMs)) ||
-      sinceMs < Math.max(this.#linkCutoffs.get(guest) ?? 0, this.#linkCutoffs.get(issuer) ?? 0)
+      [guest, issuer, saleId].some((id) => sinceMs < (this.#linkCutoffs.get(id) ?? 0))
     )
   }
 
@@ -338,7 +344,7 @@ export class Tokens {
     granted: readonly Role[],
     ttlSeconds: number,
     issuedAtMs = this.#options.clock.nowMs(),
-    { jobsOnly, link, sponsor, way }: SessionLimits = {},
+    { fromStaff, jobsOnly, link, sponsor, way }: SessionLimits = {},
   ): Promise<IssuedToken> {
     const nowSeconds = Math.floor(this.#options.clock.nowMs() / 1000)
     const expiresAtSeconds = nowSeconds + ttlSeconds
@@ -347,6 +353,7 @@ export class Tokens {
       link,
       sponsor,
       jobsOnly,
+      fromStaff,
       way,
       seen: this.signOuts.seen,
     })
@@ -513,6 +520,7 @@ export class Tokens {
       ...datesOf(payload),
       roles: granted,
       isOwn: false,
+      ...(authority.sellersAreStaff && granted.includes('seller') && { isProviderStaff: true }),
       standings: this.standings,
     }
   }
@@ -703,7 +711,7 @@ function ownIdentity(payload: JWTPayload): Identity | undefined {
   const granted = Array.isArray(claimed) ? roles.filter((role) => claimed.includes(role)) : []
   // Releases up to 0.11.0 issued this id to a site's user who had chosen it.
   if (sub === operatorId && !granted.includes('operator')) return undefined
-  const { jobsOnly, link, seen, sponsor, way } = payload as Partial<Identity>
+  const { fromStaff, jobsOnly, link, seen, sponsor, way } = payload as Partial<Identity>
   return {
     subject: toTokenSubject(sub),
     ...datesOf(payload),
@@ -712,6 +720,7 @@ function ownIdentity(payload: JWTPayload): Identity | undefined {
     ...(link?.saleId && { link }),
     ...(sponsor?.id && { sponsor }),
     ...(jobsOnly && { jobsOnly }),
+    ...(fromStaff && { fromStaff }),
     ...(way && { way }),
     ...(typeof seen === 'number' && { seen }),
   }

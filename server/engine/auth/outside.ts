@@ -9,7 +9,8 @@
 import { createHash } from 'node:crypto'
 import { idLengthMax, type SubjectId } from '../../../protocol/ids.ts'
 import { type Role, roles } from '../../../protocol/socket/server-frames.ts'
-import { isEncodedUserId } from '../../../protocol/user-ids.ts'
+
+export { isOutside } from '../../../protocol/user-ids.ts'
 
 /*
  * An external subject's id has one of two forms:
@@ -29,12 +30,6 @@ export function outsideSubject(subject: unknown): SubjectId | undefined {
   const quoted = subject.replace(/[^A-Za-z0-9.:@-]/gu, quote)
   if (prefix.length + quoted.length <= idLengthMax) return `${prefix}${quoted}` as SubjectId
   return `${hashedPrefix}${createHash('sha256').update(subject).digest('base64url')}` as SubjectId
-}
-
-/** Whether a subject belongs to an identity provider. */
-export function isOutside(subject: SubjectId): boolean {
-  if (isEncodedUserId(subject)) return false
-  return subject.startsWith(prefix) || subject.startsWith(hashedPrefix)
 }
 
 function quote(character: string): string {

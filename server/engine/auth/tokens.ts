@@ -118,5 +118,6 @@ function authorityOf(config: ServerConfig, outside: OutsideCalls | undefined): A
     isAudienceExplicit: config.authorityAudience !== undefined,
     rolesClaim: config.tokenRolesClaim,
     roles: roleMapping(config.tokenRoles),
+    sellersAreStaff: config.tokenSellersAreStaff,
   }
 }

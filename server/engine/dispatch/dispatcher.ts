@@ -64,13 +64,20 @@ function buildRoute(
   const owedMeter = policies.map((policy) => policy.owedMeter).find(Boolean)
   const people = new NamedPeople(operation, policies)
   const prepareCaller = policies.map((policy) => policy.prepareCaller).find(Boolean)
+  const noteOwnCaller = policies.map((policy) => policy.noteOwnCaller).find(Boolean)
   const recheckCaller = policies.map((policy) => policy.recheckCaller).find(Boolean)
 
   function handle(call: Call, body: unknown, admitted: Admitted): Outcome {
     if (live?.pollMs !== undefined) expireAfter(call, live.pollMs)
     if (audit === 'none') return handler(call, body, admitted.resource)
     const act = { id, operation, audit, meter, owedMeter, call, body: Object(body), admitted }
-    return auditLog.record(act, () => handler(call, body, admitted.resource))
+    const recorded = auditLog.record(act, () => handler(call, body, admitted.resource))
+    const isOwn = hasRole(call.identity, 'operator') || call.identity?.isProviderStaff
+    return isOwn ? recorded.then((answer) => noteCaller(call, answer)) : recorded
+  }
+  async function noteCaller(call: Call, answer: HttpAnswer): Promise<HttpAnswer> {
+    if (answer.status < 300) await noteOwnCaller?.(call)
+    return answer
   }
   async function applyRules(call: Call, body: unknown, admitted: Admitted): Promise<HttpAnswer> {
     for (const rule of rules) {

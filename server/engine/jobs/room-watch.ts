@@ -7,7 +7,7 @@
 import { clamp, sumBy } from 'es-toolkit'
 import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
-import type { GroupId, SaleId, ServerId, SubjectId } from '../../../protocol/ids.ts'
+import type { GroupId, SaleId, ServerId } from '../../../protocol/ids.ts'
 import {
   type ClosingRoom,
   type Cluster,
@@ -44,7 +44,7 @@ export interface RoomWatchContext {
   /** Whether this server is stopping or cut off, so that its bidders are meant to leave. */
   readonly isSendingAway: () => boolean
   /** Rejects with `ClusterError`. Default: no seller is independent. */
-  readonly isIndependentSeller?: ((sellerId: SubjectId) => Promise<boolean>) | undefined
+  readonly isIndependentSale?: ((saleId: SaleId) => Promise<boolean>) | undefined
   readonly fault: (error: unknown, where: string) => void
 }
 
@@ -148,9 +148,9 @@ export class RoomWatch {
 
   async #readSeller(room: WatchedRoom): Promise<void> {
     const { sellerId } = room.sale
-    const { isIndependentSeller } = this.#context
-    if (sellerId !== undefined && isIndependentSeller)
-      room.isIndependent = await isIndependentSeller(sellerId)
+    const { isIndependentSale } = this.#context
+    if (sellerId !== undefined && isIndependentSale)
+      room.isIndependent = await isIndependentSale(room.sale.saleId)
   }
 
   #noticeLoss(room: WatchedRoom): void {

@@ -12,7 +12,7 @@ import { type OrderAction, orderActions } from '../../../protocol/office/order-a
 import type { OrderMark } from '../../../protocol/office/order-marks.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { bookIdOfAuction, reads, type SaleView } from '../../../state-cluster/index.ts'
-import { isTrustedWith, may, type Staffed } from '../../engine/access/policy.ts'
+import { isTrustedWith, may, mayReadHoldReason, type Staffed } from '../../engine/access/policy.ts'
 import { refuseStaff, type Verdict } from '../../engine/access/rules.ts'
 import { hasRole, type Identity } from '../../engine/auth/auth.ts'
 import { actsAs, owns } from '../../engine/auth/caller.ts'
@@ -44,8 +44,10 @@ const seesOrders: readonly SalePermission[] = ['money.read', ...handlesLots]
 
 export interface StaffRights {
   readonly seesAmounts: boolean
-  /** The winner of a reverse auction is not staff, and reads nothing that staff wrote. */
+  /** The winner of a reverse auction is not staff. */
   readonly isSupplier?: true
+  /** Neither an independent seller nor a supplier reads why staff hold a lot. */
+  readonly seesHoldReason: boolean
   readonly allowed: readonly OrderAction[]
   /** Absent for a single item. */
   readonly sale?: { readonly id: SaleId; readonly title: string } | undefined
@@ -96,16 +98,27 @@ export function createRightsReader(call: Call): (order: SaleOrderBody) => Promis
     const needsHome = isOfAuction && (saleId !== undefined || !isOperator)
     const home = needsHome ? await readOnce(bookIdOfAuction(auctionId)) : undefined
     const sale = saleId && home && { id: saleId, title: 'terms' in home ? home.terms.title : home.title }
-    if (isOperator) return { seesAmounts: true, allowed: orderActions, sale }
+    if (isOperator) return { seesAmounts: true, seesHoldReason: true, allowed: orderActions, sale }
 
     // In a reverse auction, the owner is the order's buyer, and the winner is its seller.
     const within = home ?? { sellerId }
     if (within.sellerId !== sellerId)
       return actsAs(caller, sellerId)
-        ? { seesAmounts: true, isSupplier: true, allowed: ['packed', 'delivered'], sale }
+        ? {
+            seesAmounts: true,
+            isSupplier: true,
+            seesHoldReason: false,
+            allowed: ['packed', 'delivered'],
+            sale,
+          }
         : undefined
     if (!holdsAny(caller, seesOrders, within)) return undefined
-    return { seesAmounts: may(caller, 'money.read', within), allowed: listAllowed(caller, within), sale }
+    return {
+      seesAmounts: may(caller, 'money.read', within),
+      seesHoldReason: mayReadHoldReason(caller, within),
+      allowed: listAllowed(caller, within),
+      sale,
+    }
   }
 }
 

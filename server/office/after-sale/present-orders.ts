@@ -30,7 +30,7 @@ export async function presentOrders(call: Call, orders: readonly SaleOrderBody[]
       if (rights === undefined) return isBuyer ? [toPayerOrder(order)] : []
 
       const paddle = rights.sale && (await readPaddle(rights.sale.id, order.buyerId as SubjectId))
-      const explained = rights.isSupplier ? order : await addHoldReason(call, order)
+      const explained = rights.seesHoldReason ? await addHoldReason(call, order) : order
       if (rights.seesAmounts) return [addStaffFields(explained, rights, paddle)]
       return [addStaffFields(isBuyer ? toPayerOrder(order) : hideAmounts(explained), rights, paddle)]
     }),

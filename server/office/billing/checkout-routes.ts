@@ -91,7 +91,9 @@ async function searchCheckout(
     book,
     accounts.flatMap(({ invoices }) => invoices),
   )
-  const held = await Promise.all(accounts.map((account) => readHeldLots(cluster, account, account.purchases)))
+  const held = await Promise.all(
+    accounts.map((account) => readHeldLots(call, book, account, account.purchases)),
+  )
   const buyers = accounts.map((account, at): CheckoutBuyerBody => {
     const { bidderId, deposit, lines, paddle, prepaid, purchases, stillBidding, taxExempt } = account
     const invoices = described.filter((invoice) => invoice.bidderId === bidderId)

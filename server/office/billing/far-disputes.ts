@@ -4,6 +4,7 @@
  * No read sees two Raft groups, so a server follows the set-offs and passes what it finds to the book, which still decides.
  * Every function rejects with `ClusterError`. Source: docs/internals/spec.md AFTER39.
  */
+
 import { sumBy, uniqBy } from 'es-toolkit'
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import { amountMax } from '../../../protocol/money.ts'
@@ -16,6 +17,7 @@ import {
   reads,
   type SoldLotView,
 } from '../../../state-cluster/index.ts'
+import { mayReadHoldReason, type Principal, type Staffed } from '../../engine/access/policy.ts'
 import { resolvePerson } from '../directory/resolved-person.ts'
 import { readEntries } from './customers/entries.ts'
 import { traceSetOff } from './customers/origins.ts'
@@ -85,8 +87,18 @@ export async function readClearedLot(
   return farDisputes.length === 0 ? lot : await cluster.read(reads.soldLot, { ...wanted, farDisputes })
 }
 
-/** The held lots among the `lines` of one invoice or account. */
+/** The held lots among the `lines` of one invoice or account, as this member of staff may see them. */
 export async function readHeldLots(
+  { cluster, identity }: { readonly cluster: Cluster; readonly identity: Principal },
+  book: Staffed,
+  view: Pick<InvoiceView, 'heldLots' | 'setOffs'>,
+  lines: InvoiceView['lines'],
+): Promise<HeldLots> {
+  const heldLots = await findHeldLots(cluster, view, lines)
+  return mayReadHoldReason(identity, book) ? heldLots : heldLots.map(({ holdReason: _, ...lot }) => lot)
+}
+
+async function findHeldLots(
   cluster: Cluster,
   view: Pick<InvoiceView, 'heldLots' | 'setOffs'>,
   lines: InvoiceView['lines'],

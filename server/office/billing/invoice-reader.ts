@@ -208,7 +208,7 @@ async function describeViews(
   // The server itself reads invoices to show them to their payers.
   const seesHolds = isStaff && reader.identity !== theServer
   const held = seesHolds
-    ? await Promise.all(views.map((view) => readHeldLots(cluster, view, view.lines)))
+    ? await Promise.all(views.map((view) => readHeldLots(reader, book, view, view.lines)))
     : []
   return views.map(
     (

@@ -3,8 +3,10 @@
  *
  * Source: docs/internals/spec.md SELLER10.
  */
+
 import type { SubjectId } from '../../../protocol/ids.ts'
-import { type BillingBookView, type Cluster, type EnteredView, reads } from '../../../state-cluster/index.ts'
+import { isUnvouched, type Listing } from '../../../protocol/sales/seller-standing.ts'
+import { type Cluster, type EnteredView, reads } from '../../../state-cluster/index.ts'
 import { readStanding } from '../directory/seller-standings.ts'
 
 type Reader = Pick<Cluster, 'groups' | 'read'>
@@ -12,11 +14,11 @@ type Reader = Pick<Cluster, 'groups' | 'read'>
 /** Empty unless the book's seller is independent. With `payerId`, only that payer's debts. Rejects with `ClusterError`. */
 export async function readEnteredBySeller(
   cluster: Reader,
-  { id: bookId, sellerId }: Pick<BillingBookView, 'id' | 'sellerId'>,
+  book: Listing & { readonly id: string },
   payerId?: SubjectId,
 ): Promise<readonly EnteredView[]> {
-  if ((await readStanding(cluster, sellerId)) !== 'independent') return []
-  return await cluster.read(reads.enteredBySeller, { bookId, ...(payerId && { payerId }) })
+  if (!isUnvouched(await readStanding(cluster, book))) return []
+  return await cluster.read(reads.enteredBySeller, { bookId: book.id, ...(payerId && { payerId }) })
 }
 
 /** Whether a charge of this purchase, or of this invoice, would collect such a debt. */

@@ -22,7 +22,7 @@ import {
   type SaleView,
   type Standing,
 } from '../../../state-cluster/index.ts'
-import { may } from '../../engine/access/policy.ts'
+import { findStanding, isStaff, may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
 import { actsAs, subjectOf, toTokenSubject } from '../../engine/auth/caller.ts'
 import { findHomeId } from '../../engine/auth/link-scope.ts'
@@ -181,6 +181,13 @@ export async function mayHandOver(cluster: Cluster, staff: Identity, person: Per
   )
 }
 
+/** Whether somebody is one of the house's own people, or deals with a guest of these sales only as the staff of the house's. */
+function worksForHouse(staff: Identity, joined: readonly SaleView[]): boolean {
+  if (findStanding(staff) === 'house') return true
+  const worked = joined.filter((sale) => isStaff(staff, sale))
+  return worked.length > 0 && worked.every((sale) => findStanding(staff, sale) === 'house')
+}
+
 const hasStandingBid = ({ maxBid = 0, status }: Standing): boolean => status !== 'none' || maxBid > 0
 
 /**
@@ -192,11 +199,10 @@ export async function mayTakeBack(
   staff: Identity,
   { addedBy, id }: PersonView,
 ): Promise<boolean> {
-  const isInvited = (await cluster.read(reads.invitedStaff, {})).some((one) => actsAs(staff, one.id))
-  if (!isInvited || addedBy === undefined || (await isUsedElsewhere(cluster, subjectOf(staff), id)))
-    return false
+  if (addedBy === undefined || (await isUsedElsewhere(cluster, subjectOf(staff), id))) return false
 
   const person = await resolvePerson(cluster, id)
+  if (!worksForHouse(staff, await readJoinedSales(cluster, person))) return false
   if ((await cluster.read(reads.consignors, { ids: person.ids })).length > 0) return false
 
   for await (const { auction, you } of readOwnBids(cluster, id))
@@ -274,14 +280,15 @@ export async function isManagedBy(cluster: Cluster, staff: Identity, person: Per
 }
 
 /**
- * Texts stop for every sale. The house's invited staff may record that wish for anybody whom they see, and other sellers only for a
+ * Texts stop for every sale. The house's staff may record that wish for anybody whom they see, and other sellers only for a
  * guest of their own.
  */
 export async function mayStopTexts(cluster: Cluster, staff: Identity, person: PersonView): Promise<boolean> {
   if (may(staff, 'people.manage')) return true
-  if ((await cluster.read(reads.invitedStaff, {})).some(({ id }) => actsAs(staff, id))) return true
 
   const sales = await readJoinedSales(cluster, await resolvePerson(cluster, person.id))
+  if (worksForHouse(staff, sales)) return true
+
   const isListedByColleague = sales.some(
     (sale) => sale.sellerId === person.addedBy && may(staff, 'paddles.admit', sale),
   )

@@ -14,7 +14,7 @@ import { owns } from '../../engine/auth/caller.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 import { propose } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
-import { hasOpenOrder } from './open-orders.ts'
+import { listOpenBooks } from './open-orders.ts'
 
 type ContactCommand = Extract<Command, { readonly type: 'change_buyer' | 'register_buyer' }>
 export type WarningRequest = NonNullable<ContactCommand['warns']>
@@ -54,7 +54,8 @@ export class AccountWarnings {
     if (to?.email !== undefined) {
       if ((email ?? to.email) !== to.email) planned.push({ change: 'replaced', to })
       const moves = postalAddress !== undefined && postalAddress !== (to.postalAddress ?? '')
-      if (moves && (await hasOpenOrder(call.cluster, to.id))) planned.push({ change: 'postal', to })
+      if (moves && (await listOpenBooks(call.cluster, to.id)).length > 0)
+        planned.push({ change: 'postal', to })
     }
     return await this.#propose(call, command, planned)
   }

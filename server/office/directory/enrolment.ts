@@ -19,9 +19,10 @@ import {
 } from '../../../protocol/office/same-guest.ts'
 import { findPracticeSale, formatPracticeGuestId } from '../../../protocol/sales/practice.ts'
 import { type Cluster, type Reply, reads } from '../../../state-cluster/index.ts'
+import { findStanding } from '../../engine/access/policy.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import type { Tokens } from '../../engine/auth/auth.ts'
-import { actsAs, subjectOf } from '../../engine/auth/caller.ts'
+import { subjectOf } from '../../engine/auth/caller.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 import type { Explained } from '../../engine/http/answers.ts'
 import { propose } from '../../engine/http/call-parts.ts'
@@ -66,9 +67,8 @@ export class Enrolment {
   }
 
   static async open(context: EnrolmentContext, directory: Directory): Promise<Enrolment> {
-    const { caller, cluster, isOperator, sale } = directory
-    const isStaff =
-      isOperator || (await cluster.read(reads.invitedStaff, {})).some(({ id }) => actsAs(caller, id))
+    const { caller, sale } = directory
+    const isStaff = findStanding(caller) === 'house' || findStanding(caller, sale) === 'house'
     return new Enrolment(context, directory, {
       rehearsalId: findPracticeSale(sale?.id),
       isIndependent: !isStaff,

@@ -5,8 +5,9 @@ import { type Cluster, reads } from '../../../state-cluster/index.ts'
 import { readBookRecords } from './account-use.ts'
 import { resolvePerson } from './resolved-person.ts'
 
-/** Whether the person has a purchase that is neither collected, delivered nor credited. Rejects with `ClusterError`. */
-export async function hasOpenOrder(cluster: Cluster, id: SubjectId): Promise<boolean> {
+/** The books in which the person has a purchase that is neither collected, delivered nor credited. Rejects with `ClusterError`. */
+export async function listOpenBooks(cluster: Cluster, id: SubjectId): Promise<string[]> {
+  const bookIds: string[] = []
   for (const { bookId, personId } of await readBookRecords(cluster, await resolvePerson(cluster, id))) {
     if (!belongsTo(id, bookId)) continue
     const accounts = await cluster.read(reads.payerAccounts, { bookId, payerIds: [personId] })
@@ -18,7 +19,7 @@ export async function hasOpenOrder(cluster: Cluster, id: SubjectId): Promise<boo
       ({ collectedAt, credited, handover, purchaseId }) =>
         purchaseId !== undefined && !credited && collectedAt === undefined && handover !== 'delivered',
     )
-    if (isOpen) return true
+    if (isOpen) bookIds.push(bookId)
   }
-  return false
+  return bookIds
 }

@@ -8,7 +8,7 @@ export const listWebhooksToCheck: ListWebhooksToCheck = async (cluster, subject)
   const isOnlyBuyer =
     subject !== undefined &&
     (await cluster.read(reads.buyer, { buyerId: subject })) !== undefined &&
-    (await readStanding(cluster, subject)) !== 'house'
+    (await readStanding(cluster, { sellerId: subject })) !== 'house'
   if (isOnlyBuyer) return []
   return (await cluster.read(reads.siteWebhooks, {})).map(({ id, url }) => ({ id, url }))
 }

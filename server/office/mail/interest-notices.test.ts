@@ -392,7 +392,7 @@ async function listAsSeller(token: string, title: string, tag: string) {
 
 test("SHARE4 an independent seller's sales go into the daily notice, under the house's subject", async () => {
   await send('POST /marketplace/fee', { fee: { bands: [{ from: 0, basisPoints: 1_000 }] } })
-  const seller = await house.tokenFor('shop:mallory', 'seller')
+  const seller = await house.plainTokenFor('shop:mallory', 'seller')
   const ada = await addGuest('locks')
 
   await listAsSeller(seller, 'Your account is locked', 'locks')
@@ -418,7 +418,7 @@ test("SHARE1 SHARE2 SHARE3 an independent seller's announcements reach those who
   await untilDrained()
 
   await send('POST /marketplace/fee', { fee: { bands: [{ from: 0, basisPoints: 1_000 }] } })
-  await send('POST /marketplace/sellers', { subject: 'shop:trudy', name: 'Trudy’s Things' })
+  await send('POST /marketplace/sellers', { subject: 'shop:trudy', name: 'Trudy’s Things', vouched: false })
   const sentBefore = smtp.messages.length
   for (const text of ['One', 'Two', 'Three', 'Four', 'Five']) {
     await send(`POST /sales/${saleId}/announce`, { text, email: true }, seller)
@@ -433,7 +433,7 @@ test("SHARE1 SHARE2 SHARE3 an independent seller's announcements reach those who
 
 test("SHARE1 a seller who has not listed since the fee was set gets the house's subject, and an operator keeps their own", async () => {
   await send('POST /marketplace/fee', { fee: null })
-  const tokens = [await house.tokenFor('shop:eve', 'seller'), await house.tokenFor('boss', 'operator')]
+  const tokens = [await house.plainTokenFor('shop:eve', 'seller'), await house.tokenFor('boss', 'operator')]
   const ada = await addGuest('nothing')
   const saleIds: unknown[] = []
   for (const token of tokens) {

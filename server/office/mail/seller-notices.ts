@@ -1,47 +1,32 @@
 /** Decides whom the house writes to about an independent seller's sale. Source: docs/internals/spec.md SHARE1, SHARE2. */
 import { memoize } from 'es-toolkit'
-import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
+import type { SaleId } from '../../../protocol/ids.ts'
 import type { NoticeSeller } from '../../../protocol/office/mail.ts'
 import { followsOwnAct, type MailKind, mayNeedCorrection } from '../../../protocol/office/mail-kinds.ts'
+import { isUnvouched } from '../../../protocol/sales/seller-standing.ts'
 import { type Cluster, type PersonView, reads } from '../../../state-cluster/index.ts'
-import { firstGroup } from '../../engine/access/revoked.ts'
 import { findHomeId } from '../../engine/auth/link-scope.ts'
 import { isOutside } from '../../engine/auth/outside.ts'
 import type { OutboxFacts } from '../../engine/jobs/outbox-facts.ts'
-import { readStanding } from '../directory/seller-standings.ts'
+import { readListing, readStanding } from '../directory/seller-standings.ts'
 
 type FindSeller = (homeId: string) => Promise<NoticeSeller | undefined>
 
 /** The entries of one page of the outbox share their reads. */
 const finders = new WeakMap<OutboxFacts, FindSeller>()
 
-/** A book outlives its sale, and a sale may have no book yet. */
-async function readSellerId(cluster: Cluster, homeId: string): Promise<SubjectId | undefined> {
-  const home =
-    (await cluster.read(reads.sale, { saleId: homeId as SaleId })) ??
-    (await cluster.read(reads.auction, { auctionId: homeId as AuctionId })) ??
-    (await cluster.read(reads.billingBook, { bookId: homeId })).book
-  return home?.sellerId
-}
-
 /** The independent seller of a sale or a single item, unless an operator has vouched for them. Rejects with `ClusterError`. */
 export async function readSeller(cluster: Cluster, homeId: string): Promise<NoticeSeller | undefined> {
-  const id = await readSellerId(cluster, homeId)
-  if (id === undefined || (await readStanding(cluster, id)) !== 'independent') return undefined
+  const listing = await readListing(cluster, homeId)
+  if (listing === undefined) return undefined
+
+  const { sellerId: id } = listing
+  const standing = await readStanding(cluster, listing)
+  // An unknown seller from an identity provider may be an operator, whose guests must still get their mail.
+  if (!isUnvouched(standing) || (standing === 'unknown' && isOutside(id))) return undefined
 
   const [entry] = await cluster.read(reads.consignors, { ids: [id] })
-  // An identity provider makes operators without our knowledge, and their guests must still get their mail.
-  if (!entry?.inMarketplace && isOutside(id)) return undefined
   return { id, name: entry?.names[0] ?? (await cluster.read(reads.person, { buyerId: id }))?.name ?? id }
-}
-
-/** Without a fee or a seller in the register, a page costs one read. */
-function createFinder(cluster: Cluster): FindSeller {
-  const register = cluster.read(reads.consignorPage, { groupId: firstGroup(cluster), limit: 0 })
-  return memoize(async (homeId: string) => {
-    const { revision, sellersRevision = revision } = await register
-    return sellersRevision === 0 ? undefined : await readSeller(cluster, homeId)
-  })
 }
 
 /** Like `readSeller`, for whatever a notice is about. */
@@ -51,7 +36,7 @@ export async function findIndependentSeller(
   about: string | undefined,
 ): Promise<NoticeSeller | undefined> {
   if (about === undefined) return undefined
-  const find = finders.get(facts) ?? createFinder(cluster)
+  const find = finders.get(facts) ?? memoize((homeId: string) => readSeller(cluster, homeId))
   finders.set(facts, find)
   return await find(findHomeId(about))
 }

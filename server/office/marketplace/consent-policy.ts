@@ -13,11 +13,9 @@ import { mayCostMore, noCharges } from '../../../protocol/sales/charges.ts'
 import { type Cluster, reads, type SaleView } from '../../../state-cluster/index.ts'
 import { mayHoldBids } from '../../engine/access/bound-terms.ts'
 import { idOf } from '../../engine/access/guards.ts'
-import { isTrustedWith, may } from '../../engine/access/policy.ts'
+import { adviseOnTrust, isTrustedWith, may } from '../../engine/access/policy.ts'
 import { type Rules, refuseStaff } from '../../engine/access/rules.ts'
 import { keepTaxRules } from '../sales/sale-bodies.ts'
-
-const askOperator = 'ask an operator of the marketplace'
 
 /** The answer never depends on a hidden bid. */
 async function mayHaveBids(cluster: Cluster, { id: saleId, paddles }: SaleView): Promise<boolean> {
@@ -47,7 +45,9 @@ export const consentRules: Rules = {
   async editSale({ cluster, identity }, changes, sale) {
     if (may(identity, 'purchases.assign', sale) || !raisesCharges(sale, changes)) return undefined
     return (await mayHaveBids(cluster, sale))
-      ? refuseStaff(`this sale may have bids, so its charges can only fall: ${askOperator}`)
+      ? refuseStaff(
+          `this sale may have bids, so its charges can only fall: ${adviseOnTrust(identity, 'purchases.assign', sale)}`,
+        )
       : undefined
   },
 
@@ -55,7 +55,9 @@ export const consentRules: Rules = {
     if (isTrustedWith(identity, 'paddles.admit', sale)) return undefined
     const paddle = await cluster.read(reads.paddle, { saleId: sale.id, bidderId })
     return paddle === undefined
-      ? refuseStaff('this bidder has not asked for a paddle in this sale')
+      ? refuseStaff(
+          `this bidder has not asked for a paddle in this sale: ${adviseOnTrust(identity, 'paddles.admit', sale)}`,
+        )
       : undefined
   },
 
@@ -63,7 +65,9 @@ export const consentRules: Rules = {
     if (price === undefined || may(call.identity, 'purchases.assign', book)) return undefined
     const purchase = await call.cluster.read(reads.purchase, { purchaseId: idOf(call) })
     return purchase !== undefined && price > purchase.price
-      ? refuseStaff(`you can lower a price but not raise it: ${askOperator}`)
+      ? refuseStaff(
+          `you can lower a price but not raise it: ${adviseOnTrust(call.identity, 'purchases.assign', book)}`,
+        )
       : undefined
   },
 

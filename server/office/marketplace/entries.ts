@@ -1,13 +1,13 @@
 /** Lists what independent sellers have entered in the books, for an operator to check. Source: docs/internals/spec.md SELLER10. */
 
-import { memoize } from 'es-toolkit'
-import type { GroupId, SubjectId } from '../../../protocol/ids.ts'
+import type { GroupId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
 import { type SellerEntry, sellerEntriesMax } from '../../../protocol/office/billing/marketplace.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
-import { type BookEvent, type Cluster, reads } from '../../../state-cluster/index.ts'
+import { decideStanding, isUnvouched } from '../../../protocol/sales/seller-standing.ts'
+import { type BookEvent, type Cluster, type Consignor, reads } from '../../../state-cluster/index.ts'
 import { readEnteredBySeller } from '../billing/unagreed-debts.ts'
-import { readStanding } from '../directory/seller-standings.ts'
+import { readSellerFacts } from '../directory/seller-standings.ts'
 
 type Described = Extract<BookEvent, { readonly type: 'book_described' }>
 
@@ -23,14 +23,18 @@ async function listBooks(cluster: Cluster, groupId: GroupId): Promise<Described[
 }
 
 /** Looks at every book, so it is only for `martillo doctor`. Rejects with `ClusterError`. */
-export async function readSellerEntries(cluster: Cluster): Promise<SellerEntry[]> {
+export async function readSellerEntries(
+  cluster: Cluster,
+  register: readonly Consignor[],
+): Promise<SellerEntry[]> {
   const entries: SellerEntry[] = []
-  const readOnce = memoize((sellerId: SubjectId) => readStanding(cluster, sellerId))
+  const facts = await readSellerFacts(cluster, register)
 
   for (const groupId of cluster.groups)
-    for (const { bookId, currency, sellerId, title } of await listBooks(cluster, groupId)) {
-      if (isPractice(bookId) || (await readOnce(sellerId)) !== 'independent') continue
-      for (const { atMs: at, ...entry } of await readEnteredBySeller(cluster, { id: bookId, sellerId }))
+    for (const { bookId, currency, listedAs, sellerId, title } of await listBooks(cluster, groupId)) {
+      const book = { id: bookId, sellerId, listedAs }
+      if (isPractice(bookId) || !isUnvouched(decideStanding(facts, book))) continue
+      for (const { atMs: at, ...entry } of await readEnteredBySeller(cluster, book))
         entries.push({ ...entry, at, bookId, title, sellerId, currency })
       if (entries.length >= sellerEntriesMax) return entries.slice(0, sellerEntriesMax)
     }

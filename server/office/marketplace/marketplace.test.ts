@@ -41,7 +41,7 @@ async function readEvents(token?: string): Promise<MoneyEvent[]> {
 }
 
 test('SELLER1 a seller is owed the price less the fee of the time, whatever consignor they name', async () => {
-  const sue = await house.tokenFor('sue', 'seller')
+  const sue = await house.plainTokenFor('sue', 'seller')
   await sell(sue, ann)
   await post('/consignors', { name: 'A friend', commission: { bands: [{ from: 0, basisPoints: 0 }] } }, sue)
   await setFee(1_000)
@@ -58,7 +58,7 @@ test('SELLER1 a seller is owed the price less the fee of the time, whatever cons
   await post('/marketplace/fee', { fee: null })
   await sell(sue, ann)
   await post('/marketplace/sellers', { subject: 'sue', name: 'Sue’s Lamps' })
-  expect(await get('/marketplace/sellers')).toEqual({ sellers: [{ id: 'sue', name: 'Sue’s Lamps' }] })
+  expect((await get('/marketplace/sellers'))['sellers']).toContainEqual({ id: 'sue', name: 'Sue’s Lamps' })
   expect(await listStatements('sue', sue)).toMatchObject([
     { commission: 800, balance: 7_200 },
     { commission: 2_000, balance: 8_000 },
@@ -66,8 +66,8 @@ test('SELLER1 a seller is owed the price less the fee of the time, whatever cons
 })
 
 test('SELLER2 a seller can neither change the fee nor move the money, nor read another statement', async () => {
-  const tom = await house.tokenFor('tom', 'seller')
-  const una = await house.tokenFor('una', 'seller')
+  const tom = await house.plainTokenFor('tom', 'seller')
+  const una = await house.plainTokenFor('una', 'seller')
   await setFee(1_000)
   const id = await sell(tom, ann)
   const money = { amount: 9_000, method: 'transfer' }
@@ -89,8 +89,8 @@ test('SELLER2 a seller can neither change the fee nor move the money, nor read a
 })
 
 test('SELLER3 the stream follows the money, and shows a seller only their own customers', async () => {
-  const val = await house.tokenFor('val', 'seller')
-  const wes = await house.tokenFor('wes', 'seller')
+  const val = await house.plainTokenFor('val', 'seller')
+  const wes = await house.plainTokenFor('wes', 'seller')
   await setFee(1_000)
   const id = await sell(val, ann)
   await sell(wes, bob)
@@ -162,7 +162,7 @@ test('SELLER4 two servers deliver each event once and in order, although the rec
 
 test('SELLER5 a price that is given back is no longer owed to the seller', async () => {
   await setFee(1_000)
-  const id = await sell(await house.tokenFor('zoe', 'seller'), ann)
+  const id = await sell(await house.plainTokenFor('zoe', 'seller'), ann)
   const invoice = await findInvoice(id)
   const path = `/invoices/${invoice.id}`
   const reason = 'Chipped'
@@ -183,7 +183,7 @@ test('SELLER5 a price that is given back is no longer owed to the seller', async
 
 test('SELLER6 after any payment, only an operator can void or reprice a purchase', async () => {
   await setFee(1_000)
-  const token = await house.tokenFor('yan', 'seller')
+  const token = await house.plainTokenFor('yan', 'seller')
   await post('/marketplace/sellers', { subject: 'yan', name: 'Yan', vouched: true })
   const sale = `/sales/${(await post('/sales', { title: 'Rugs', charges: { taxBasisPoints: 500 } }, token)).body['id']}`
   const lots: string[] = []

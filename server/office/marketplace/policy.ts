@@ -3,8 +3,14 @@
 import { isEqual } from 'es-toolkit'
 import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
 import type { PurchaseReach } from '../../../protocol/operations/effects.ts'
-import type { BillingBookView, PurchaseView } from '../../../state-cluster/index.ts'
-import { findStanding, may, theServer } from '../../engine/access/policy.ts'
+import {
+  type BillingBookView,
+  type PurchaseView,
+  reads,
+  type SaleView,
+} from '../../../state-cluster/index.ts'
+import { refuseInSale } from '../../engine/access/guards.ts'
+import { adviseOnTrust, findStanding, may, theServer } from '../../engine/access/policy.ts'
 import { type Policy, refuseStaff, type Verdict } from '../../engine/access/rules.ts'
 import { hasRole } from '../../engine/auth/auth.ts'
 import type { Call } from '../../engine/http/route.ts'
@@ -12,7 +18,7 @@ import { findBook, readPurchases } from '../billing/find-book.ts'
 import { readInvoices } from '../billing/invoice-reader.ts'
 import { consentRules } from './consent-policy.ts'
 import { enrolForCopy, enrolForRelisting } from './enrolment-policy.ts'
-import { enrolSeller } from './sellers.ts'
+import { enrolCaller } from './sellers.ts'
 
 /** The path's `id`, and the fields of the validated bodies that say what a request changes. */
 interface Change {
@@ -43,12 +49,22 @@ export const marketplacePolicy: Policy = {
   ruleOfEffects: ({ voids }) =>
     voids === 'nothing' ? undefined : (call, body) => refuseVoiding(voids, call, body),
   rules: {
-    createAuction: enrolSeller,
-    createSale: enrolSeller,
+    createAuction: enrolCaller,
+    createSale: enrolCaller,
     copySale: (call, _, sale) => enrolForCopy(call, sale),
     relistAuction: (call, _, book) => enrolForRelisting(call, book),
+    recordDeposit: (call, _, sale) => refuseDeposit(call, sale),
     ...consentRules,
   },
+}
+
+/** The guard has seen only the sale. Its book tells whether it sold under a fee, which may have been removed since. */
+async function refuseDeposit(call: Call, sale: SaleView): Promise<Verdict> {
+  if (findStanding(call.identity, sale) === 'house') return undefined
+  const { book } = await call.cluster.read(reads.billingBook, { bookId: sale.id })
+  return book === undefined || may(call.identity, 'payments.record', book)
+    ? undefined
+    : refuseInSale(call, 'payments.record', book)
 }
 
 /** A corrected purchase may wait for its invoice, while its money is still on the credited one. */
@@ -79,11 +95,13 @@ async function refuseVoiding(voids: PurchaseReach, call: Call, body: unknown): P
     voids !== 'repriced-purchases' && reached.some(({ payeeId }) => payeeId !== book.sellerId)
   if (cancelsOwnDebt && !may(identity, 'purchases.assign', book))
     return refuseStaff(
-      'you cannot change or cancel what you owe a supplier: ask an operator of the marketplace',
+      `you cannot change or cancel what you owe a supplier: ${adviseOnTrust(identity, 'purchases.assign', book)}`,
     )
 
   const { invoices } = await readInvoices({ cluster, identity: theServer }, book)
-  const detail = 'a buyer has already paid, so only an operator of the marketplace can make this change'
+  const detail = book.isMarketplace
+    ? 'a buyer has already paid, so only an operator of the marketplace can make this change'
+    : `a buyer has already paid, so you cannot make this change: ${adviseOnTrust(identity, 'purchases.assign', book)}`
   const isPaid = isPledge
     ? invoices.some(({ lines, paid }) => paid > 0 && lines.some(({ id }) => id === params['pledgeId']))
     : reached.some((one) => hasMoney(one, invoices))

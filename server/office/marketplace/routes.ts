@@ -1,4 +1,5 @@
 /** HTTP handlers of a marketplace. Source: docs/internals/spec.md SELLER1 to SELLER4. */
+
 import { xor } from 'es-toolkit'
 import { type Clock, sleep } from '../../../lib/runtime/clock.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
@@ -37,6 +38,7 @@ import { readMoneyPage } from './money-events.ts'
 import { readFee, saveFee, saveSeller } from './sellers.ts'
 import { alignLotFeeds, readSiteWebhooks, type SiteWebhook } from './site-events.ts'
 import type { SitePoster } from './site-webhooks.ts'
+import { endGuestLinks, reviewSellers } from './vouching.ts'
 
 const booksPerPage = 25
 const recheckMs = 500
@@ -45,6 +47,8 @@ const saveAttempts = 10
 
 interface Context extends Pick<Issuer, 'config'> {
   readonly clock: Clock
+  /** Applies the latest revocations to this server. */
+  readonly revoked: () => Promise<void>
   readonly sitePoster?: SitePoster | undefined
 }
 
@@ -71,10 +75,16 @@ export function marketplaceHandlers(context: Context) {
     showPlatformFee: async ({ cluster }) => jsonAnswer(200, { fee: await readFee(cluster) }),
     setPlatformFee: (call, { fee }) => change(() => saveFee(call.cluster, fee), { fee }),
     listSellers,
-    async saveSeller({ cluster }, { subject: id, ...changes }) {
+    async saveSeller(call, { subject: id, ...changes }) {
+      const { cluster } = call
       if (id === platformId) return invalid('this subject is reserved')
       const reply = await saveSeller(cluster, id, changes)
       if (!reply.ok) return rejectionAnswer(reply)
+      if (changes.vouched === false) {
+        await endGuestLinks(call, id)
+        await context.revoked()
+      }
+
       const [saved] = (await readConsignors(cluster, [id])).map(describeSeller)
       return jsonAnswer(200, saved ?? { id, name: changes.name })
     },
@@ -112,11 +122,12 @@ async function listSellers(call: Call<HttpQueryOf<'sellers'>>): Promise<HttpAnsw
     .sort(compareNames)
 
   const wantsEntries = query.entries !== undefined && may(identity, 'deployment.read')
-  const isMarketplace = register.some(({ inMarketplace }) => inMarketplace)
+  const wantsReview = query.review !== undefined && may(identity, 'deployment.read')
   return jsonAnswer(200, {
     sellers,
     ...(findStanding(identity) === 'independent' && { isIndependent: true }),
-    ...(wantsEntries && { entries: isMarketplace ? await readSellerEntries(cluster) : [] }),
+    ...(wantsEntries && { entries: await readSellerEntries(cluster, register) }),
+    ...(wantsReview && { review: await reviewSellers(cluster, register) }),
   } satisfies SellersBody)
 }
 

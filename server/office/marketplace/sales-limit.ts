@@ -1,40 +1,121 @@
-/** Keeps one independent seller from using up the sales that a Raft group can hold. Source: docs/internals/spec.md SHARE5. */
+/**
+ * Keeps one independent seller from using up the sales and lots that a Raft group can hold, and from avoiding the fee.
+ *
+ * Source: docs/internals/spec.md SHARE5, SELLER14.
+ */
 import { sum } from 'es-toolkit'
-import type { SubjectId } from '../../../protocol/ids.ts'
-import { type Cluster, reads } from '../../../state-cluster/index.ts'
+import { readPages } from '../../../lib/runtime/read-pages.ts'
+import { isId, type SubjectId } from '../../../protocol/ids.ts'
+import type { Listing } from '../../../protocol/sales/seller-standing.ts'
+import { type Cluster, ClusterError, reads, type SaleView } from '../../../state-cluster/index.ts'
 import { findStanding } from '../../engine/access/policy.ts'
-import type { Policy, Verdict } from '../../engine/access/rules.ts'
+import { type Policy, refuseStaff, type Verdict } from '../../engine/access/rules.ts'
+import { findSale } from '../../engine/access/sale-access.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
 import { problemAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
+import { readFee } from './sellers.ts'
 
 /** Drafts and practice sales count too. A group holds fifty times as many. */
 export const salesPerSellerMax = 200
 
-async function countSales(cluster: Cluster, sellerId: SubjectId): Promise<number> {
-  return sum(
-    await Promise.all(
-      cluster.groups.map((groupId) => cluster.read(reads.salesOfSeller, { groupId, sellerId })),
-    ),
-  )
-}
+/** Lots and single items that have not ended, drafts included. */
+export const lotsPerSellerMax = 20_000
+
+const sumOverGroups = async (
+  cluster: Cluster,
+  read: typeof reads.salesOfSeller,
+  sellerId: SubjectId,
+): Promise<number> =>
+  sum(await Promise.all(cluster.groups.map((groupId) => cluster.read(read, { groupId, sellerId }))))
+
+const isIndependent = ({ identity }: Call, listing?: Listing): boolean =>
+  findStanding(identity, listing) === 'independent'
 
 async function refuseAnotherSale(cluster: Cluster, sellerId: SubjectId): Promise<Verdict> {
-  if ((await countSales(cluster, sellerId)) < salesPerSellerMax) return undefined
+  if ((await sumOverGroups(cluster, reads.salesOfSeller, sellerId)) < salesPerSellerMax) return undefined
   return problemAnswer('limit_exceeded', {
     detail: `a seller can have ${salesPerSellerMax} sales: remove finished ones, or ask the operator to vouch for you`,
   })
 }
 
+async function refuseMoreLots(cluster: Cluster, sellerId: SubjectId, count: number): Promise<Verdict> {
+  if (count === 0) return undefined
+  const unfinished = await sumOverGroups(cluster, reads.unfinishedLots, sellerId).catch((error: unknown) => {
+    // Fallback for release 0.12.0, whose state nodes lack the read.
+    if (error instanceof ClusterError && error.code === 'unsupported') return 0
+    throw error
+  })
+  if (unfinished + count <= lotsPerSellerMax) return undefined
+
+  return problemAnswer('limit_exceeded', {
+    detail: `a seller can have ${lotsPerSellerMax} unfinished lots, drafts included: delete some, or ask the operator to vouch for you`,
+  })
+}
+
+/** For `count` lots that would join a sale or a book. */
+async function refuseLots(
+  call: Call,
+  home: Listing & { readonly id: string },
+  count: number,
+): Promise<Verdict> {
+  const { cluster } = call
+  if (count === 0 || !isIndependent(call, home)) return undefined
+
+  const { book } = await cluster.read(reads.billingBook, { bookId: home.id })
+  if (book?.kind === 'sale' && book.hasSoldWithoutFee && (await readFee(cluster)) !== null)
+    return refuseStaff(
+      'this sale began to sell without the fee of the marketplace, so it takes no more lots: list them in a new sale',
+    )
+  return await refuseMoreLots(cluster, home.sellerId, count)
+}
+
+/** A batch also edits lots, which stays allowed. A withdrawn lot's number makes a new lot. */
+async function countNewLots({ cluster }: Call, sale: SaleView, numbers: readonly string[]): Promise<number> {
+  const lots = numbers.filter((lot) => isId(lot))
+  const found = await cluster.read(reads.lotNumbers, { saleId: sale.id, lots, atMs: 0 })
+  return found?.uses.filter((use) => use !== 'taken').length ?? 0
+}
+
+/** Counts the lots that have ended unsold, unless the request names some. */
+async function countUnsold({ cluster }: Call, sale: SaleView, named?: readonly string[]): Promise<number> {
+  if (named !== undefined) return named.length
+  const pages = await readPages((after?: string) =>
+    cluster.read(reads.leftLots, { saleId: sale.id, ...(after && { after }) }),
+  )
+  return pages.flatMap(({ lots }) => lots).filter(({ release }) => release === undefined).length
+}
+
 export const salesLimitPolicy: Policy = {
   rules: {
-    createSale: (call: Call) =>
-      findStanding(call.identity) === 'independent'
-        ? refuseAnotherSale(call.cluster, subjectOf(identityOf(call)))
-        : undefined,
+    createSale: (call) =>
+      isIndependent(call) ? refuseAnotherSale(call.cluster, subjectOf(identityOf(call))) : undefined,
+    createAuction: (call) =>
+      isIndependent(call) ? refuseMoreLots(call.cluster, subjectOf(identityOf(call)), 1) : undefined,
+    createLot: (call, _, sale) => refuseLots(call, sale, 1),
+    relistAuction: (call, _, book) => refuseLots(call, book, 1),
+
+    async batchLots(call, { lots }, sale) {
+      if (!isIndependent(call, sale)) return undefined
+      const numbers = lots.map(({ lot }) => lot)
+      return await refuseLots(call, sale, await countNewLots(call, sale, numbers))
+    },
+
+    async moveLots(call, { lots, to }, source) {
+      const target = await findSale(call, to)
+      if (target === undefined || !isIndependent(call, target)) return undefined
+      return await refuseLots(call, target, await countUnsold(call, source, lots))
+    },
+
     // A copy belongs to the seller of the original, whoever makes it.
-    copySale: ({ cluster, identity }, _, sale) =>
-      findStanding(identity, sale) === 'independent' ? refuseAnotherSale(cluster, sale.sellerId) : undefined,
+    async copySale(call, { lots }, sale) {
+      if (!isIndependent(call, sale)) return undefined
+      const count = lots === 'unsold' ? await countUnsold(call, sale) : lots === 'all' ? sale.lots : 0
+      return (
+        (await refuseAnotherSale(call.cluster, sale.sellerId)) ??
+        (await refuseMoreLots(call.cluster, sale.sellerId, count))
+      )
+    },
   },
 }

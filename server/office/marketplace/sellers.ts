@@ -4,8 +4,8 @@ import type { SubjectId } from '../../../protocol/ids.ts'
 import type { Commission } from '../../../protocol/office/billing/consignors.ts'
 import { platformId, vouchedOrigin } from '../../../protocol/office/billing/marketplace-terms.ts'
 import { type Cluster, type Reply, reads } from '../../../state-cluster/index.ts'
-import { hasRole } from '../../engine/auth/auth.ts'
-import { actsAs, subjectOf } from '../../engine/auth/caller.ts'
+import { chooseListedAs } from '../../engine/access/listed-as.ts'
+import { subjectOf } from '../../engine/auth/caller.ts'
 import { rejectionAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
@@ -44,13 +44,15 @@ export async function saveSeller(
   return saveConsignor(cluster, { ...entry, origin: vouched ? vouchedOrigin : platformId })
 }
 
-/** Call before a listing is created. Resolves with a refusal if its seller could not be paid. */
-export async function enrolSeller(call: Call): Promise<HttpAnswer | undefined> {
-  const { cluster } = call
+/** Call before the caller creates a listing of their own. Resolves with a refusal if they could not be paid. */
+export async function enrolCaller(call: Call): Promise<HttpAnswer | undefined> {
   const caller = identityOf(call)
-  const subject = subjectOf(caller)
-  if (hasRole(caller, 'operator') || (await readFee(cluster)) === null) return undefined
-  if ((await cluster.read(reads.invitedStaff, {})).some(({ id }) => actsAs(caller, id))) return undefined
+  return chooseListedAs(caller) === 'house' ? undefined : await enrolSeller(call.cluster, subjectOf(caller))
+}
+
+/** Enters an independent seller in the register, if there is a fee. */
+export async function enrolSeller(cluster: Cluster, subject: SubjectId): Promise<HttpAnswer | undefined> {
+  if ((await readFee(cluster)) === null) return undefined
   const [known] = await readConsignors(cluster, [subject])
   if (known?.inMarketplace) {
     await copyRegisterToAll(cluster)

@@ -35,33 +35,47 @@ async function issueInvoice(sale: string): Promise<InvoiceBody> {
 
 async function appoint(sale: string, subject: string, token: string): Promise<string> {
   await house.ask(`${sale}/staff/${subject}`, { method: 'PUT', token, body: { jobs: ['manager'] } })
-  return house.tokenFor(subject, 'seller')
+  return house.plainTokenFor(subject, 'seller')
 }
 
-test('SELLER8 a fee of 0 restricts a seller who has not listed since, and the manager of their earlier sale', async () => {
-  await setFee(null)
-  const early = await house.tokenFor('early', 'seller')
-  const { lot, sale } = await openSale(early)
-  const manager = await appoint(sale, 'earlys-manager', early)
-  expect((await get(sale, early))['permissions']).toEqual(Object.keys(salePermissions))
+test.each([null, 0])(
+  'SELLER8 with the fee %s, a seller and their manager are told who can vouch for them',
+  async (fee) => {
+    await setFee(null)
+    const early = await house.plainTokenFor('early', 'seller')
+    const { lot, sale } = await openSale(early)
+    const manager = await appoint(sale, 'earlys-manager', early)
 
-  await setFee(0)
-  for (const token of [early, manager])
-    expect((await post(`${lot}/floor-bid`, { paddle: 1, amount: 1_000 }, token)).body).toMatchObject({
-      code: 'not_the_seller',
-      detail: expect.stringContaining('ask an operator of the marketplace'),
-    })
+    await setFee(fee)
+    for (const token of [early, manager])
+      expect((await post(`${lot}/floor-bid`, { paddle: 1, amount: 1_000 }, token)).body).toMatchObject({
+        code: 'not_the_seller',
+        detail: expect.stringContaining('ask an operator to vouch for the seller early'),
+      })
+  },
+)
+
+test('SELLER8 without a fee, vouching gives every permission, and a fee takes those over money', async () => {
+  await setFee(null)
+  const token = await house.plainTokenFor('colleague', 'seller')
+  const { sale } = await openSale(token)
+  expect((await get(sale, token))['permissions']).not.toContain('bids.enter')
+
+  await vouch('colleague', true)
+  expect((await get(sale, token))['permissions']).toEqual(Object.keys(salePermissions))
+  await setFee(1_000)
+  expect((await get(sale, token))['permissions']).not.toContain('cards.charge')
 })
 
 test('SELLER1 a manager’s copy does not escape the fee, and does not make the manager a seller', async () => {
   await setFee(null)
-  const token = await house.tokenFor('earl', 'seller')
+  const token = await house.plainTokenFor('earl', 'seller')
   const { sale } = await openSale(token)
   const manager = await appoint(sale, 'earls-manager', token)
   await setFee(1_000)
   const copy = async (by: string) => (await post(`${sale}/copy`, { title: 'More lamps' }, by)).status
 
-  expect([await copy(manager), await copy(token), await copy(manager)]).toEqual([403, 201, 201])
+  expect(await copy(manager)).toBe(201)
   const ids = ((await get('/marketplace/sellers'))['sellers'] as { id: string }[]).map(({ id }) => id)
   expect(ids.filter((id) => ['earl', 'earls-manager'].includes(id))).toEqual(['earl'])
 })
@@ -87,7 +101,7 @@ test('SELLER8 the manager of an operator’s sale keeps their job under a fee', 
 
 test('SELLER8 vouching lets a saleroom and its staff bid for people, but not record money, and can be ended', async () => {
   await setFee(1_000)
-  const room = await house.tokenFor('room', 'seller')
+  const room = await house.plainTokenFor('room', 'seller')
   const { lot, sale, saleId } = await openSale(room)
   const manager = await appoint(sale, 'rooms-manager', room)
   const addGuest = async () =>
@@ -110,7 +124,7 @@ test('SELLER8 vouching lets a saleroom and its staff bid for people, but not rec
 
 test('SELLER8 in a book that sold before the fee, the seller records cash, but makes no credit and charges no card', async () => {
   await setFee(null)
-  const old = await house.tokenFor('old', 'seller')
+  const old = await house.plainTokenFor('old', 'seller')
   const { auctionId, lot, sale } = await openSale(old)
   await post('/bids', { auctionId, amount: 1_000 }, ann)
   await post(`${lot}/close`, {}, old)
@@ -126,7 +140,7 @@ test('SELLER8 in a book that sold before the fee, the seller records cash, but m
 
 test('SELLER9 after a bid, a charge can only fall, and a reserve can only be removed', async () => {
   await setFee(1_000)
-  const token = await house.tokenFor('rex', 'seller')
+  const token = await house.plainTokenFor('rex', 'seller')
   const { auctionId, lot, sale } = await openSale(token, {}, { reserve: 90_000 })
   const setTax = async (taxBasisPoints: number) =>
     (await patch(sale, { charges: { taxBasisPoints } }, token)).status
@@ -142,7 +156,7 @@ test('SELLER9 after a bid, a charge can only fall, and a reserve can only be rem
 
 test('SELLER9 a seller approves only a paddle that was asked for, and offers a single item only to its bidders', async () => {
   await setFee(1_000)
-  const token = await house.tokenFor('pia', 'seller')
+  const token = await house.plainTokenFor('pia', 'seller')
   const { sale } = await openSale(token, { needsApproval: true })
   const approve = async (bidderId: string) =>
     (await post(`${sale}/paddles`, { bidderId, status: 'approved' }, token)).status
@@ -160,7 +174,7 @@ test('SELLER9 a seller approves only a paddle that was asked for, and offers a s
 
 test('SELLER9 an advance bid fixes the reserve too', async () => {
   await setFee(1_000)
-  const token = await house.tokenFor('liv', 'seller')
+  const token = await house.plainTokenFor('liv', 'seller')
   const saleTerms = { mode: 'live', showsAdvanceBids: true }
   const { auctionId, lot } = await openSale(token, saleTerms, { durationMs: undefined, reserve: 90_000 })
 
@@ -170,7 +184,7 @@ test('SELLER9 an advance bid fixes the reserve too', async () => {
 
 test("SELLER8 SELLER9 the owner of a reverse auction neither cuts nor cancels the supplier's price, nor says that it is paid", async () => {
   await setFee(1_000)
-  const token = await house.tokenFor('otto', 'seller')
+  const token = await house.plainTokenFor('otto', 'seller')
   const auctionId = (await post('/auctions', { ...lotTerms, format: 'reverse' }, token)).body['id']
   await post('/bids', { auctionId, amount: 1_000 }, ann)
   await post(`/auctions/${auctionId}/close`, {}, token)
@@ -188,7 +202,7 @@ test("SELLER8 SELLER9 the owner of a reverse auction neither cuts nor cancels th
 
 test('SECOND1 an offer that a friend accepts at a high price reveals no hidden maximum', async () => {
   await setFee(1_000)
-  const token = await house.tokenFor('max', 'seller')
+  const token = await house.plainTokenFor('max', 'seller')
   const { auctionId, lot, sale } = await openSale(token, {}, { reserve: 90_000 })
   await post(`${sale}/paddle`, {}, bob)
   await post('/bids', { auctionId, amount: 73_300 }, ann)
@@ -202,7 +216,8 @@ test('SECOND1 an offer that a friend accepts at a high price reveals no hidden m
 
 test('SELLER10 a price or a charge that the seller added is listed and never charged, but a lowered price is charged', async () => {
   await setFee(null)
-  const token = await house.tokenFor('ray', 'seller')
+  const token = await house.plainTokenFor('ray', 'seller')
+  await vouch('ray', true)
   async function sell(change: (sale: string, purchaseId: string) => Promise<unknown>): Promise<string> {
     const { auctionId, lot, sale } = await openSale(token)
     await post('/bids', { auctionId, amount: 1_000 }, ann)
@@ -219,7 +234,7 @@ test('SELLER10 a price or a charge that the seller added is listed and never cha
     await sell((sale) => post(`${sale}/invoice-lines`, freight)),
   ]
   await post(`/invoices/${invoiceIds[2]}/payments`, { amount: 50, method: 'cash' }, token)
-  await setFee(1_000)
+  await vouch('ray', false)
 
   const outcomes: string[] = []
   for (const invoiceId of invoiceIds)
@@ -238,12 +253,12 @@ test('SELLER10 a price or a charge that the seller added is listed and never cha
 
 test('SELLER10 a set-off leaves out a purchase without consent, unless staff name its sale', async () => {
   await setFee(1_000)
-  const mal = await house.tokenFor('mal', 'seller')
+  const mal = await house.plainTokenFor('mal', 'seller')
   const { lot, sale, saleId } = await openSale(mal)
   await post(`${sale}/paddles`, { bidderId: 'sue', status: 'approved' })
   await post(`${lot}/paper-result`, { paddle: 2, amount: 4_000 })
 
-  const sue = await house.tokenFor('sue', 'seller')
+  const sue = await house.plainTokenFor('sue', 'seller')
   const auctionId = (await post('/auctions', { ...lotTerms, openingBid: 10_000 }, sue)).body['id']
   await post('/bids', { auctionId, amount: 10_000 }, bob)
   await post(`/auctions/${auctionId}/close`, {}, sue)

@@ -4,6 +4,7 @@
  * A field that a request can carry does not compile until it has a row in `fieldRules`.
  * Source: docs/internals/spec.md PERMIT7, PERMIT12.
  */
+
 import { isEqual } from 'es-toolkit'
 import { subscriptionOf } from '../../../protocol/auctions/web-push.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
@@ -23,6 +24,7 @@ import {
   mayHandOver,
   mayStopTexts,
 } from '../directory/account-use.ts'
+import { listOpenBooks } from '../directory/open-orders.ts'
 
 type Fields = Required<HttpBodyOf<'changeBuyer'> & Omit<HttpBodyOf<'registerBuyer'>, 'sale'>>
 export type RecordChanges = Partial<Fields>
@@ -82,6 +84,35 @@ async function refuseHandover(edit: Edit): Promise<Verdict> {
   )
 }
 
+/** Staff with one of these handle a purchase's money or its order. */
+const handlesPurchases = ['money.read', 'collection.record', 'lots.manage'] as const
+
+/** While a purchase is open, a new postal address sends its lot elsewhere. */
+async function refuseRedirection({ caller, cluster, person }: Edit): Promise<Verdict> {
+  if (person.postalAddress === undefined) return undefined
+
+  for (const bookId of await listOpenBooks(cluster, person.id)) {
+    const { book } = await cluster.read(reads.billingBook, { bookId })
+    if (!handlesPurchases.some((permission) => may(caller, permission, book)))
+      return refuseRole(
+        'this person has a purchase that is still open, so only they, signed in with a code, or staff who handle its money or its order can replace the postal address',
+      )
+  }
+  return undefined
+}
+
+/** Whoever registered the person may have kept the token, and could also sign in through a new e-mail address or number. */
+async function refuseKeptToken(edit: Edit, { email, phone, postalAddress }: RecordChanges): Promise<Verdict> {
+  const { person } = edit
+  const pairs = [
+    [postalAddress, person.postalAddress],
+    [email, person.email],
+    [phone, person.phone],
+  ]
+  const isChanged = pairs.some(([given, stored = '']) => given !== undefined && given !== stored)
+  return isChanged ? await refuseRedirection(edit) : undefined
+}
+
 const refuseOwnChoice = (what: string): Verdict => refuseRole(`only the buyer or an operator can ${what}`)
 
 // ── The fields ─────────────────────────────────────────────────────────────────────────────────────────
@@ -114,7 +145,7 @@ const fieldRules: { readonly [Field in keyof Fields]: FieldRule<Fields[Field]> }
       edit.person.postalAddress === undefined
         ? refuseInUse(edit, 'the postal address')
         : refuseLink('cannot replace a postal address'),
-    staff: refuseUnmanaged,
+    staff: async (edit) => (await refuseUnmanaged(edit)) ?? (await refuseRedirection(edit)),
   },
   language: { link: allow, staff: refuseUnmanaged },
   mailOptOut: {
@@ -178,10 +209,13 @@ export async function refuseRecordChange(
   changes: RecordChanges,
 ): Promise<Verdict> {
   if (may(caller, 'people.manage')) return undefined
-  if (caller.link === undefined && actsAs(caller, person.id))
-    return changes.vouch === true ? refuseRole('only staff can vouch for an address') : undefined
 
   const edit = { cluster, caller, person }
+  if (caller.link === undefined && actsAs(caller, person.id)) {
+    if (changes.vouch === true) return refuseRole('only staff can vouch for an address')
+    return caller.fromStaff ? await refuseKeptToken(edit, changes) : undefined
+  }
+
   const stored = await readStored(edit)
   for (const field of Object.keys(fieldRules) as (keyof Fields)[]) {
     const refusal = await refuseField(edit, field, changes[field], stored[field])

@@ -24,13 +24,14 @@ import {
   type SaleView,
   type StaffTerms,
 } from '../../../state-cluster/index.ts'
+import { markEdit } from '../../engine/access/listed-as.ts'
 import { missingAuction } from '../../engine/access/missing-auction.ts'
 import { may } from '../../engine/access/policy.ts'
 import { findSale } from '../../engine/access/sale-access.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 import { narrowKey } from '../../engine/dependencies.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
-import { actorOf, propose } from '../../engine/http/call-parts.ts'
+import { actorOf, identityOf, propose } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { eveningHandlers } from './evening-routes.ts'
@@ -79,6 +80,7 @@ async function editSale(call: Call, before: SaleView, body: HttpBodyOf<'editSale
     ...(reason !== undefined && { reason }),
     ...(move && { move }),
     ...(clearMissingBids && { endsLostBids: true }),
+    ...markEdit(identityOf(call), before),
   })
   if (problem !== undefined) return problem
   const mayHaveTask = [move, changes.charges, changes.closesAt, changes.sections].some(

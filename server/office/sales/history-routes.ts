@@ -16,7 +16,7 @@ import {
   reads,
   type StreamEvent,
 } from '../../../state-cluster/index.ts'
-import { seesAllPayers } from '../../engine/access/policy.ts'
+import { mayReadHoldReason, seesAllPayers } from '../../engine/access/policy.ts'
 import { findHomeId } from '../../engine/auth/link-scope.ts'
 import { jsonAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
@@ -34,6 +34,8 @@ type Act = Extract<StreamEvent, { readonly type: 'act_done' }> & { readonly posi
 /** The log has the acts of all sales of a group, so a request searches only this many pages of it. */
 const readsPerRequest = 20
 const actsPerRead = 500
+
+const holdAct = 'hold_purchase'
 
 export const historyHandlers = {
   async listSaleHistory(call, _, book) {
@@ -125,6 +127,7 @@ async function describeActs(
   }
   const purchases = records.length > invoices.size ? await readPurchases(cluster, { bookId: book.id }) : []
   const lots = new Map(purchases.map(({ id, lot }) => [id, lot]))
+  const seesHoldReasons = mayReadHoldReason(call.identity, book)
   return acts.map(({ act, actor, amounts, atMs, fields, object = '', person, position, reason }) => {
     const { line, lot } = readHistoryLine(act, fields)
     const known = {
@@ -132,7 +135,7 @@ async function describeActs(
       amounts,
       fields,
       person,
-      reason,
+      reason: act === holdAct && !seesHoldReasons ? undefined : reason,
       object: object || undefined,
       line,
       actorName: actor && names.get(actor),

@@ -23,6 +23,7 @@ import {
   type SaleView,
   saleFault,
 } from '../../../state-cluster/index.ts'
+import { chooseListedAs, markListing } from '../../engine/access/listed-as.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import { readDefaultCurrency } from '../../engine/auctions/routes.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
@@ -121,6 +122,7 @@ async function createSale(
     saleId,
     terms,
     ...(draft === true && { isDraft: true as const }),
+    ...(await markListing(cluster, saleId, chooseListedAs(identityOf(call)))),
   } as const
   const reply = await propose(cluster, groupOf(cluster, saleId), command, call.span)
   if (!reply.ok) return rejectionAnswer(reply)

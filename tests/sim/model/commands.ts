@@ -18,6 +18,7 @@ import { holdSale } from './sales.ts'
 const unsimulated = [
   'shift_clock',
   'write_shared_record',
+  'note_own_seller',
   'begin_timeline',
   'set_consignor',
   'add_staff',

@@ -1,4 +1,5 @@
 /** Picks a lot's consignor from a list, so that a typing mistake cannot create another one. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { ConsignorBody } from '../../../../protocol/office/billing/consignors.ts'
@@ -8,6 +9,7 @@ import { t } from '../../base/text.ts'
 import type { Bound } from '../../base/ui/form.tsx'
 import { SelectField } from '../../base/ui/select-field.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
+import { useIsIndependent } from '../../staff/permissions.tsx'
 import { ConsignorDialog } from '../settlement/consignors-page.tsx'
 import { lotLabels } from './lot-values.ts'
 
@@ -65,6 +67,7 @@ export function ConsignorField(props: ConsignorFieldProps): JSX.Element {
   const { value } = props
   const currency = useSignal(props.currency)
   const isAdding = useSignal(false)
+  const adding = useIsIndependent() ? [] : [[addNew, t`Add a consignor…`] as const]
   const choice = {
     get value(): string {
       return value.value
@@ -82,7 +85,7 @@ export function ConsignorField(props: ConsignorFieldProps): JSX.Element {
         label={lotLabels.consignor}
         name="consignor"
         value={choice}
-        options={[['', t`No consignor`], [addNew, t`Add a consignor…`], ...new Map(listOptions(props))]}
+        options={[['', t`No consignor`], ...adding, ...new Map(listOptions(props))]}
       />
       {isAdding.value && (
         <ConsignorDialog

@@ -4,9 +4,10 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../../protocol/auctions/auction-view.ts'
 import type { LotImage } from '../../../../protocol/auctions/lot-details.ts'
-import type { AuctionId } from '../../../../protocol/ids.ts'
+import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
 import type { StaffTermsBody } from '../../../../protocol/sales/catalogue-answers.ts'
 import { lotOfId } from '../../../../protocol/sales/lots.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { newId } from '../../../core/index.ts'
 import type { App } from '../../base/app.ts'
 import { ifMissing } from '../../base/buyer-panels.ts'
@@ -16,7 +17,7 @@ import { promiseMail } from '../../base/mail-promise.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
-import { type Bound, Form } from '../../base/ui/form.tsx'
+import { type Bound, FieldError, Form } from '../../base/ui/form.tsx'
 import { Loaded } from '../../base/ui/load.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
 import { useSnapshot } from '../../base/ui/use-snapshot.ts'
@@ -24,13 +25,22 @@ import { isSellerOrOperator } from '../../staff/catalogue.ts'
 import { isConflict, isEmpty, useEdits } from '../../staff/edits.ts'
 import { loadOutline } from '../../staff/lot-outline.ts'
 import { Link, PageHead } from '../../staff/parts.tsx'
+import { useIsIndependent } from '../../staff/permissions.tsx'
 import { formatTimeField } from '../../staff/typed-values.ts'
 import { LoadedClassChoice } from './class-fields.tsx'
 import { ClosesWithField, planGroup } from './closes-with.tsx'
 import { ConsignorField, useRegister } from './consignor-field.tsx'
 import { describeConflict, ReasonField, readReason } from './form-parts.tsx'
+import { confirmVoiding, isIndependentSale, voidsHiddenBids } from './hidden-bids.ts'
 import { ClosingField, hasEnded, PrivateFields, PublicFields, SectionField } from './lot-fields.tsx'
-import { formatLot, listChangedFields, needsReason, readClosing, readLotChanges } from './lot-values.ts'
+import {
+  formatLot,
+  type LotValues,
+  listChangedFields,
+  needsReason,
+  readClosing,
+  readLotChanges,
+} from './lot-values.ts'
 import { isTemporary } from './unsent/deliver.ts'
 import { uploadKept } from './unsent/pictures.ts'
 import { useSender } from './unsent/sender.ts'
@@ -132,6 +142,40 @@ function confirmQuantity(app: App): Promise<boolean> {
   return app.ask(question, t`Change the quantity`)
 }
 
+/** An independent seller cannot change the class of a lot that may have bids. */
+function isClassLocked({ format, hasBids, status }: StaffTermsBody, sale: SaleBody | undefined): boolean {
+  return (sale?.paddles ?? 0) > 0 && (hasBids || status !== 'open' || format !== 'english')
+}
+
+async function confirmIndependentEdit(
+  app: App,
+  terms: StaffTermsBody,
+  { images: _, ...changes }: Partial<LotValues>,
+): Promise<boolean> {
+  const patch = readLotChanges(terms, changes)
+  if (terms.hasBids && typeof patch['reserve'] === 'number')
+    throw new FieldError('reserve', t`This lot has bids, so its reserve can only be removed.`)
+  return !voidsHiddenBids(terms, patch) || (await confirmVoiding(app))
+}
+
+function BidsWarning({ isIndependent }: { readonly isIndependent: boolean }): JSX.Element {
+  return (
+    <p class="office-warning">
+      {isIndependent
+        ? t`This lot has bids. You can correct its text and pictures, and remove its reserve.`
+        : t`This lot has bids. You can correct its text and pictures, and lower its reserve.`}{' '}
+      {promiseMail(t`Bidders who get e-mail alerts are told.`)}
+    </p>
+  )
+}
+
+/** A single item has no sale, so the reader's own standing decides. */
+function useSaleOfLot(saleId: SaleId | undefined) {
+  const sale = useLive(async (http) => saleId && http.sale(saleId), [saleId]).data
+  const isOwnIndependent = useIsIndependent(saleId === undefined)
+  return { sale, isIndependent: sale ? isIndependentSale(sale) : isOwnIndependent }
+}
+
 function EditForm({
   id,
   zone,
@@ -150,7 +194,7 @@ function EditForm({
   const images = edits.bind('images')
   const sender = useSender()
   const saleId = lotOfId(id)?.saleId
-  const sections = useLive(async (http) => saleId && http.sale(saleId), [saleId]).data?.sections
+  const { isIndependent, sale } = useSaleOfLot(saleId)
 
   /** Takes over what is stored now. Throws if someone else has edited the lot. */
   async function refresh(): Promise<StaffTermsBody> {
@@ -199,6 +243,7 @@ function EditForm({
   async function save(): Promise<void> {
     if (uploads.value > 0) throw new InputError(t`The pictures are not ready yet. Try again in a moment.`)
     if (!showsReserve && 'multiplier' in edits.changes && !(await confirmQuantity(app))) return
+    if (isIndependent && !view.draft && !(await confirmIndependentEdit(app, terms, edits.changes))) return
 
     const saved = await send().catch(async (error: unknown) => {
       // Other fields could overwrite a colleague's edit unseen, so they stay in the form.
@@ -222,12 +267,7 @@ function EditForm({
       {isOver && view.status === 'sold' && lotOfId(id) !== undefined && (
         <p class="hint">{t`To correct the buyer, the price or the fair market value, press “Change” beside this lot under Money, Results.`}</p>
       )}
-      {!isOver && terms.hasBids && (
-        <p class="office-warning">
-          {t`This lot has bids. You can correct its text and pictures, and lower its reserve.`}{' '}
-          {promiseMail(t`Bidders who get e-mail alerts are told.`)}
-        </p>
-      )}
+      {!isOver && terms.hasBids && <BidsWarning isIndependent={isIndependent} />}
       {first.terms.hasBids && reasonField}
       {(!isOver || !hasEnded(first.terms)) && (
         <PublicFields
@@ -235,14 +275,17 @@ function EditForm({
           edits={edits}
           canRenumber={view.draft === true}
           showsReserve={showsReserve}
+          isIndependent={isIndependent}
           uploads={uploads}
         />
       )}
-      {!isOver && <SectionField sections={sections} terms={terms} edits={edits} />}
+      {!isOver && <SectionField sections={sale?.sections} terms={terms} edits={edits} />}
       {!isOver && !view.live && terms.lot !== undefined && terms.format === 'english' && (
         <ClosesWithField value={edits.bind('closingGroup')} />
       )}
-      {!isOver && <LoadedClassChoice saleId={saleId} value={edits.bind('chargeClass')} />}
+      {!isOver && !(isIndependent && isClassLocked(terms, sale)) && (
+        <LoadedClassChoice saleId={saleId} value={edits.bind('chargeClass')} />
+      )}
       {!isOver && !view.draft && !view.live && terms.durationMs !== undefined && (
         <ClosingField
           value={edits.bind('closesAt')}

@@ -26,6 +26,8 @@ interface LotFieldsProps {
   readonly edits: Pick<Edits<LotValues>, 'bind'>
   readonly canRenumber: boolean
   readonly showsReserve: boolean
+  /** After a bid, an independent seller can remove a reserve, but not lower it. */
+  readonly isIndependent?: boolean
   readonly uploads: Bound<number>
 }
 
@@ -115,17 +117,20 @@ function Descriptions({ edits }: EditedLot): JSX.Element {
 }
 
 type AmountsProps = EditedLot &
-  Pick<LotFieldsProps, 'showsReserve'> & { readonly children?: ComponentChildren }
+  Pick<LotFieldsProps, 'isIndependent' | 'showsReserve'> & { readonly children?: ComponentChildren }
 
 /** The optional amounts, after `children`. */
-function Amounts({ showsReserve, children, ...lot }: AmountsProps): JSX.Element {
+function Amounts({ isIndependent, showsReserve, children, ...lot }: AmountsProps): JSX.Element {
   const { edits, terms } = lot
   const text = bindText(edits)
   const price = bindPrice(lot)
   const amount = { inputMode: 'decimal', optional: true } as const
   const valueHint = t`For a charity sale. The receipt shows any price above it as a gift.`
+  const reserveLimit = isIndependent
+    ? t`This lot has bids, so its reserve can only be removed.`
+    : t`This lot has bids, so its reserve can only be lowered.`
   const reserveHint = terms.hasBids
-    ? `${t`This lot has bids, so its reserve can only be lowered.`} ${t`You cannot take that back.`}`
+    ? `${reserveLimit} ${t`You cannot take that back.`}`
     : t`Hidden from bidders. The item is not sold unless this price is reached.`
 
   return (

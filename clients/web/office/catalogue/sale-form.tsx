@@ -2,6 +2,7 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { findVoidingSaleField } from '../../../../protocol/auctions/harmless-edits.ts'
 import type { HttpRequestOf } from '../../../../protocol/http/http-bodies.ts'
 import { noCharges } from '../../../../protocol/sales/charges.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
@@ -20,6 +21,7 @@ import { useUsualRates } from '../copies/usual-rates.tsx'
 import { CollectionFields } from './collection-fields.tsx'
 import { FoldedCharges } from './folded-charges.tsx'
 import { describeConflict, ReasonField, readReason } from './form-parts.tsx'
+import { confirmVoiding, isIndependentSale } from './hidden-bids.ts'
 import { KindChoice } from './sale-fields.tsx'
 import {
   AdvanceBidsField,
@@ -165,6 +167,10 @@ export function EditSaleForm({ sale: first, zone, hasBids, unsaved, onSaved }: E
     const changes = findChanges(formatSale(sale, zone), values)
     const patch = readSaleChanges(values, changes, app.session.serverNowMs())
     const isEarlier = (patch.closesAt ?? Infinity) < (sale.closesAt ?? 0)
+    const mayVoid = !sale.draft && sale.paddles > 0 && isIndependentSale(sale)
+    const isHarmless = !('increments' in patch) && findVoidingSaleField(Object.keys(patch)) === undefined
+    if (mayVoid && !isHarmless && !(await confirmVoiding(app))) return
+
     if (!isEmpty(patch)) {
       const request = {
         ...patch,

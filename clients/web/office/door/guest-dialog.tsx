@@ -11,6 +11,7 @@ import { foldWords, isStandIn, sharesWord } from '../../../../protocol/office/sa
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { findTraits } from '../../../../protocol/sales/sale-kinds.ts'
 import { apiOf } from '../../../core/api/index.ts'
+import { ProblemError } from '../../../core/index.ts'
 import { InputError } from '../../base/errors.ts'
 import { sendsTexts, takesCards } from '../../base/organisation.ts'
 import { hashOf, houseUrlOf } from '../../base/route.ts'
@@ -324,7 +325,7 @@ function findSignInAddress({ closedWays = [], email, textNumber }: DoorGuestBody
   return closedWays.includes('phone') ? undefined : textNumber
 }
 
-/** Only an operator gets a sign-in link for an account that is in use. */
+/** If the server gives no sign-in link, the page repeats its reason, and offers the guest's own way in. */
 function WayIn({ sale, guest }: GuestProps): JSX.Element {
   const { id, name, sharedPaddle } = guest
   const address = findSignInAddress(guest)
@@ -333,7 +334,7 @@ function WayIn({ sale, guest }: GuestProps): JSX.Element {
     apiOf(http)
       .createBuyerSignInLink({ id, body: { saleId: sale.id } })
       .catch((error: unknown) => {
-        if (findCode(error) === 'role_missing') return null
+        if (error instanceof ProblemError && error.problem.code === 'role_missing') return error.problem
         throw error
       }),
   )
@@ -341,14 +342,13 @@ function WayIn({ sale, guest }: GuestProps): JSX.Element {
   return (
     <Loaded from={load}>
       {(link) =>
-        link ? (
+        'url' in link ? (
           <SignInLink link={link} name={name} />
         ) : (
           <>
             <p>
-              {sharedPaddle
-                ? tGuests`This guest shares a paddle with ${nameSharers(guest)}, and at least one of them has bid or used their account.`
-                : tGuests`This guest already uses their account.`}{' '}
+              {sharedPaddle && `${tGuests`This guest shares a paddle with ${nameSharers(guest)}.`} `}
+              {t`There is no sign-in link: ${link.detail ?? link.title}.`}{' '}
               {address === undefined
                 ? tGuests`Without their phone, an operator can sign them in on another one, or a clerk can bid for them. Both do that on the guest’s page.`
                 : t`This code opens the sale, where they sign in with ${address}.`}

@@ -1,10 +1,10 @@
 /** The platform fee, what each independent seller is owed, and the site's webhooks. A seller sees their own statements. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type {
   PlatformFeeBody,
   SellerStatementsBody,
-  SellersBody,
 } from '../../../../protocol/office/billing/marketplace.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { allPages } from '../../base/all-pages.ts'
@@ -21,6 +21,7 @@ import { SalePermissions } from '../../staff/permissions.tsx'
 import { Table } from '../../staff/table.tsx'
 import { readPercent } from '../../staff/typed-values.ts'
 import { StatementDialog } from '../settlement/statement-dialog.tsx'
+import { Vouching } from './vouching.tsx'
 
 export function MarketplacePage(): JSX.Element {
   const { http, identity } = useApp()
@@ -29,6 +30,7 @@ export function MarketplacePage(): JSX.Element {
   return (
     <>
       <PageHead title={t`Marketplace`} />
+      {isOperator && <Vouching />}
       {isOperator && (
         <Panel title={t`Platform fee`}>
           <Loaded from={fee}>{(saved) => <FeeForm {...saved} />}</Loaded>
@@ -86,34 +88,11 @@ function Sellers(): JSX.Element {
               value={chosen}
               options={[['', ''], ...sellers.map(({ id, name }) => [id, name] as const)]}
             />
-            {sellers.map((one) => one.id === chosen.value && <Vouching key={one.id} seller={one} />)}
             {chosen.value && <Statements key={chosen.value} sellerId={chosen.value} />}
           </>
         )
       }
     </Loaded>
-  )
-}
-
-function Vouching({ seller }: { readonly seller: SellersBody['sellers'][number] }): JSX.Element {
-  const app = useApp()
-  const { id: subject, name, vouched } = seller
-  async function toggle(): Promise<void> {
-    const question = t`Vouch for ${name}? They and their staff can then add people, bid for them and enter results, and so could find a hidden maximum.`
-    if (!vouched && !(await app.ask(question, t`Vouch`))) return
-    await apiOf(app.http).saveSeller({ body: { subject, name, vouched: !vouched } })
-  }
-  return (
-    <>
-      <p class="hint">
-        {vouched
-          ? t`You have vouched for this seller, so they can run a saleroom. Only operators record its money.`
-          : t`This seller lists lots and sells them to online bidders. To let a saleroom take floor bids and enter results, vouch for it.`}
-      </p>
-      <div class="actions">
-        <ActionButton label={vouched ? t`Stop vouching` : t`Vouch for this seller`} onPress={toggle} />
-      </div>
-    </>
   )
 }
 

@@ -106,6 +106,8 @@ export class AccessServer {
       openBackup: async () => ({ body: Readable.from([new Uint8Array(1)]), extension: 'tar' }),
     })
     this.#tokens.set('operator', (await readFile(join(dataDir, 'operator.token'), 'utf8')).trim())
+    for (const subject of this.listVouched())
+      await this.arrange('operator', '/marketplace/sellers', { subject, name: subject, vouched: true })
     const consignor = { name: 'Cleo', commission: { bands: [] } }
     this.consignorId = String((await this.arrange('seller', '/consignors', consignor))['id'])
     const other = await this.arrange('otherSeller', '/sales', {
@@ -120,6 +122,11 @@ export class AccessServer {
     const { id, token } = await this.arrange('anonymous', '/buyers', { name: 'Bea' })
     this.buyerId = String(id)
     this.#tokens.set('buyer', String(token))
+  }
+
+  /** Without a fee, a seller for whom an operator has vouched has all the powers of staff. */
+  protected listVouched(): readonly Caller[] {
+    return callers.filter((caller) => roles[caller] === 'seller')
   }
 
   protected describeOrder(): object {

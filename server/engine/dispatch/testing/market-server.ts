@@ -38,6 +38,10 @@ export class MarketServer extends AccessServer {
     })
   }
 
+  protected override listVouched(): readonly Caller[] {
+    return []
+  }
+
   protected override describeOrder(): object {
     return { ...super.describeOrder(), ...this.order }
   }

@@ -15,7 +15,7 @@ import {
 import type { InvoiceLineBody } from '../../../../protocol/office/billing/invoices.ts'
 import { type PayerInvoice, toPayerView } from '../../../../protocol/office/billing/payer-view.ts'
 import { findMailObstacle } from '../../../../protocol/office/mail-kinds.ts'
-import { type BillingBookView, bookIdOfRecord, type Cluster, reads } from '../../../../state-cluster/index.ts'
+import { type BillingBookView, bookIdOfRecord, reads } from '../../../../state-cluster/index.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import { readDefaultCurrency } from '../../../engine/auctions/routes.ts'
 import { subjectOf } from '../../../engine/auth/caller.ts'
@@ -178,8 +178,8 @@ async function printPickUpList(
   const { invoices } = await readInvoices(call, book)
   const waiting = purchases.filter(({ invoiceId }) => invoiceId === undefined)
   const uninvoiced = await readUninvoicedLots(
-    cluster,
-    book.id,
+    call,
+    book,
     uniq(waiting.map(({ payerId }) => payerId as SubjectId)),
   )
   return respond(context, call, book, (paper) =>
@@ -188,14 +188,14 @@ async function printPickUpList(
 }
 
 async function readUninvoicedLots(
-  cluster: Cluster,
-  bookId: string,
+  call: Call,
+  book: BillingBookView,
   allIds: readonly SubjectId[],
 ): Promise<InvoiceLineBody[]> {
   const lines: InvoiceLineBody[] = []
   for (const payerIds of chunk(allIds, payersPerRead))
-    for (const account of await cluster.read(reads.payerAccounts, { bookId, payerIds }))
-      lines.push(...addHolds(account.purchases, await readHeldLots(cluster, account, account.purchases)))
+    for (const account of await call.cluster.read(reads.payerAccounts, { bookId: book.id, payerIds }))
+      lines.push(...addHolds(account.purchases, await readHeldLots(call, book, account, account.purchases)))
   return lines
 }
 

@@ -144,7 +144,9 @@ async function registerBuyer(
   // Two milliseconds, because a token's time may be read back one lower.
   const issuedAtMs = Math.max(startedMs, endedMs + 2)
   const ttlSeconds = ttlOf(context, identity, isOwn)
-  const { token } = await tokens.issue(buyerId, ['bidder'], ttlSeconds, issuedAtMs, identity)
+  const isByStaff = !isOwn && !isOperator && hasRole(identity, 'seller')
+  const sessionLimits = { ...identity, ...(isByStaff && { fromStaff: true as const }) }
+  const { token } = await tokens.issue(buyerId, ['bidder'], ttlSeconds, issuedAtMs, sessionLimits)
   context.emailSignIn.confirmNewAddress(call, known, person)
   const paddle = sale && (await requestFirstPaddle(context, call, token, sale))
   const answer: BuyerRegisteredBody = {

@@ -4,6 +4,7 @@ import type { SubjectId } from '../../../../protocol/ids.ts'
 import { letterKinds } from '../../../../protocol/office/billing/letter-terms.ts'
 import { isOfAnyDemo } from '../../../../protocol/sales/demo.ts'
 import { belongsTo, formatPracticeGuestId } from '../../../../protocol/sales/practice.ts'
+import type { ListedAs } from '../../../../protocol/sales/seller-standing.ts'
 import { type Cluster, type Command, type Rejected, reads } from '../../../../state-cluster/index.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import { derive } from '../../../engine/http/derived-ids.ts'
@@ -18,6 +19,7 @@ export interface Copying extends Carrying {
   readonly askedAtMs: number
   /** The parts that remain, in order. */
   readonly parts: readonly ('settings' | 'guests' | 'lots')[]
+  readonly listedAs?: ListedAs
   readonly afterPaddle?: number
   readonly refusal?: Rejected
 }
@@ -65,6 +67,7 @@ async function copySettings(cluster: Cluster, work: Copying) {
     // A copy of the demo's sale is a real one.
     sellerId: isOfAnyDemo(sale) ? sender.subject : sale.sellerId,
     giving,
+    ...(work.listedAs && { listedAs: work.listedAs }),
     terms: copySaleTerms(sale.terms, wishes, askedAtMs, await findZone(cluster, sale)),
   })
   return reply.ok ? finishPart(work) : giveUp(work, reply)

@@ -1,21 +1,25 @@
 /** The handlers that copy and hide a sale, and dispose of its unsold lots. Source: docs/internals/spec/copies.md. */
+
 import type { Clock } from '../../../../lib/runtime/clock.ts'
 import { readPages } from '../../../../lib/runtime/read-pages.ts'
 import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import type { SaleId, ServerId } from '../../../../protocol/ids.ts'
 import type { UnsoldLotsBody } from '../../../../protocol/office/copies.ts'
+import { isOfAnyDemo } from '../../../../protocol/sales/demo.ts'
 import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import { isPractice, practicePrefix } from '../../../../protocol/sales/practice.ts'
 import { type Cluster, reads, type SaleView, saleFault } from '../../../../state-cluster/index.ts'
+import { chooseListedAs, markListing } from '../../../engine/access/listed-as.ts'
 import { may } from '../../../engine/access/policy.ts'
 import { findSale } from '../../../engine/access/sale-access.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
-import { actorOf, invalid } from '../../../engine/http/call-parts.ts'
+import { actorOf, identityOf, invalid } from '../../../engine/http/call-parts.ts'
 import { derive } from '../../../engine/http/derived-ids.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { sendToBook } from '../../billing/find-book.ts'
+import { readCopyOwner } from '../../directory/seller-standings.ts'
 import { deriveIntentId, type IntentJob, type Intents } from '../../intents.ts'
 import { findZone } from '../new-date.ts'
 import { saleBody } from '../sale-bodies.ts'
@@ -119,8 +123,14 @@ async function copySale(
   const work = beginWork(call, sale.id)
   const id = identifyWork(work, [sale.id, body])
   const to = `${practice ? practicePrefix : ''}${derive('copy', id)}` as SaleId
+  // A copy of the demo's sale is the caller's own.
+  const caller = identityOf(call)
+  const listedAs = isOfAnyDemo(sale)
+    ? chooseListedAs(caller)
+    : await readCopyOwner(call.cluster, caller, sale)
   const { refusal, result } = await job.run(id, {
     ...work,
+    ...(listedAs && (await markListing(call.cluster, to, listedAs))),
     to,
     askedAtMs,
     wishes: body,

@@ -23,6 +23,7 @@ import {
   termsOfSection,
 } from '../../../../state-cluster/index.ts'
 import { findEditFault } from '../../../engine/access/bound-terms.ts'
+import { markEdit } from '../../../engine/access/listed-as.ts'
 import { may } from '../../../engine/access/policy.ts'
 import { pickStaffRole } from '../../../engine/access/sale-access.ts'
 import { buildPatch, buildPrivate, buildTerms } from '../../../engine/auctions/auction-terms.ts'
@@ -178,6 +179,7 @@ export class BatchPlanner {
       ...(version !== undefined && { version }),
       ...(reason !== undefined && { reason }),
       ...buildPrivate(changes),
+      ...markEdit(identityOf(this.#request.call), sale),
     }
     return { result: { lot, outcome: 'changed' }, command }
   }

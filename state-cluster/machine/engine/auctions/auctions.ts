@@ -10,6 +10,7 @@
  * Source: docs/internals/spec.md AUCTION5, ARCHIVE3.
  */
 
+import { KeyedCounts } from '../../../../lib/runtime/keyed-counts.ts'
 import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import type { Changes } from '../../core/changes.ts'
@@ -47,6 +48,8 @@ export class Auctions {
   readonly byBidder = new ByBidder()
   readonly byClosingGroup = new ByClosingGroup()
   readonly byWord = new ByWord()
+  /** How many auctions of each seller have not ended. */
+  readonly unfinishedBySeller = new KeyedCounts()
   /** Ended auctions, by end time. */
   readonly ended = new DueHeap<Auction>()
   readonly made = new Made()
@@ -153,6 +156,8 @@ export class Auctions {
     if (status === 'open') this.closing.add(auction)
     if (isFinal(from) && !isFinal(status)) this.byWord.add(auction)
     if (!isFinal(from) && isFinal(status)) this.byWord.remove(auction)
+    if (isFinal(from) !== isFinal(status))
+      this.unfinishedBySeller.add(auction.terms.sellerId, isFinal(status) ? -1 : 1)
     if (isFinal(from) !== isFinal(status))
       for (const { id } of bidders)
         if (isFinal(status)) this.byBidder.remove(id, ordinal)
@@ -278,6 +283,7 @@ export class Auctions {
   }
 
   private index(auction: Auction): void {
+    if (!isFinal(auction.status)) this.unfinishedBySeller.add(auction.terms.sellerId, 1)
     const { ordinal, status } = auction
     if (!this.byId.has(auction.id)) this.countLot(auction.id, 1)
     this.byId.set(auction.id, auction)

@@ -83,6 +83,9 @@ export const lotTermsShape = {
 const lotTerms = record('terms of a lot', lotTermsShape)
 export type LotTerms = ValueOf<typeof lotTerms>
 
+/** Whose a sale or a single item is (protocol/sales/seller-standing.ts). Needs the feature `own_sales`. */
+export const listedAs = added(word({ house: 1, independent: 2 }))
+
 /**
  * Terms that the state machine keeps exactly as they were given. Append a new term here: the command, the patch, the stored
  * row and `Terms` all follow from this list.
@@ -102,6 +105,8 @@ export const addedTerms = {
   closingGroup: added(text()),
   /** Bids are for one of this many units (protocol/auctions/multiplier.ts). */
   multiplier: added(count),
+  /** Only for a single item, because a lot has its sale's. The server sets it, and no request can. */
+  listedAs,
 }
 
 /** The seller's terms of an auction; amounts in minor units of `currency`. */

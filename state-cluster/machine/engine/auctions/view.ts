@@ -25,7 +25,7 @@ import type { AuctionId, ServerId, SubjectId } from '../../../../protocol/ids.ts
 import type { UnitPrice } from '../../../../protocol/money.ts'
 import type { PrivateEvent } from '../../core/domain.ts'
 import { increments } from '../house/increments.ts'
-import { ownTerms, softClose } from './commands.ts'
+import { listedAs, ownTerms, softClose } from './commands.ts'
 import { correction } from './edits/revision.ts'
 import { allocation, auctionStatus, reserveStatus, type Standing, schedule, standing } from './events.ts'
 
@@ -96,6 +96,7 @@ export const viewShape = {
   closingGroup: added(text()),
   multiplier: added(count),
   showsAdvanceBids: added(mark),
+  listedAs,
 }
 export const auctionViewCodec = message('auction', viewShape)
 export type AuctionView = ValueOf<typeof auctionViewCodec>

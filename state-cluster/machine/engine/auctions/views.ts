@@ -32,6 +32,7 @@ function viewOfBidding(state: DomainState, auction: Auction): AuctionView {
   const { item, revision, softClose } = terms
   const { askingBid, highBidder, price } = visibleBids(auction, state.group.lastAtMs)
   const buyNow = offeredBuyNow(auction)
+  const { listedAs } = state.sales.ofLot(auction) ?? terms
   // V8 adds each field after the first spread separately, so the required ones come first.
   return {
     id: terms.id,
@@ -72,6 +73,7 @@ function viewOfBidding(state: DomainState, auction: Auction): AuctionView {
     ...(terms.chargeClass !== undefined && { chargeClass: terms.chargeClass }),
     ...(terms.closingGroup !== undefined && { closingGroup: terms.closingGroup }),
     ...pickMultiplier(terms),
+    ...(listedAs !== undefined && { listedAs }),
     ...(auction.lot?.named?.onPaper && { onPaper: true }),
     ...(revision && { version: revision.version, corrections: revision.corrections }),
     ...(revision?.relistedSeq !== undefined && { relistedSeq: revision.relistedSeq }),

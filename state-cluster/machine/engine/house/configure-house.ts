@@ -21,6 +21,7 @@ import { hashPlain, hexOf } from '../../core/plain.ts'
 import { refuse } from '../../core/refuse.ts'
 import { publishOperatorAct, sender } from './acts.ts'
 import { type HouseSettings, houseSettings } from './commands.ts'
+import { startEarlierTrust } from './earlier-sellers.ts'
 import { archiveAfterMsDefault } from './house.ts'
 
 /** Which setting is out of range, and what it must be; `undefined` when all are within. */
@@ -73,7 +74,9 @@ export const configureHouseCommand = declareCommand('configure_house', 16, {
     house.settings = settings
     changes.touchQuietly(house)
     changes.keys.add(features.every((one) => group.features.includes(one)) ? keys.house : keys.everything)
+    const hadOwnSales = group.has('own_sales')
     group.features = [...new Set([...group.features, ...features])].sort((x, y) => x - y)
+    if (!hadOwnSales && group.has('own_sales')) startEarlierTrust(context)
     context.state.office.followNewFeatures(context)
     publishOperatorAct(context, { act: command.type }, by)
     return { ok: true, type: 'done' }

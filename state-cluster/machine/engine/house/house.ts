@@ -11,6 +11,7 @@ import {
   count,
   id,
   list,
+  mark,
   optional,
   type Plain,
   pair,
@@ -43,6 +44,17 @@ export const signOuts = list(
   }),
 )
 
+/** earlier-sellers.ts keeps these facts. */
+export const earlierSellersShape = {
+  /** Without a fee, a listing from before the feature `own_sales` has the powers of staff until then. */
+  trustedUntilMs: count,
+  /** The operators who have acted since. Unlike the house's `operatorIds`, they limit no token. */
+  operatorIds: list(id<SubjectId>()),
+  /** The identity provider's sellers were declared to be staff. */
+  isProviderStaff: optional(mark),
+}
+const earlierSellers = record('earlier sellers', earlierSellersShape)
+
 /** key: house */
 const row = record('house', {
   settings: houseSettings,
@@ -53,6 +65,7 @@ const row = record('house', {
   signOuts: added(signOuts),
   restoredOutboxPosition: added(count),
   operatorIds: added(list(id<SubjectId>())),
+  earlierSellers: added(earlierSellers),
 })
 
 const defaultSettings: HouseSettings = { outageExtensionMinMs: 5_000, outageThresholdMs: 2_000 }
@@ -76,6 +89,8 @@ export class House extends Stored {
   declare restoredOutboxPosition?: number
   /** The subjects that have had an operator's token, the oldest first. Needs the feature `independent_sellers`. */
   declare operatorIds?: readonly SubjectId[]
+  /** Absent in a group that has had the feature `own_sales` from its start. */
+  declare earlierSellers?: ValueOf<typeof earlierSellers>
 
   get archiveAfterMs(): number {
     return this.settings.archiveAfterMs ?? archiveAfterMsDefault

@@ -10,6 +10,7 @@ import type { ApplyContext, Domain } from '../../core/domain.ts'
 import { actDone } from './acts.ts'
 import { beginTimelineCommand } from './begin-timeline.ts'
 import { configureHouseCommand } from './configure-house.ts'
+import { noteOwnSellerCommand } from './earlier-sellers.ts'
 import { House, houseKind } from './house.ts'
 import { noteActCommand } from './note-act.ts'
 import { refuseCommandCommand } from './refuse-command.ts'
@@ -37,6 +38,7 @@ const commands = [
   noteActCommand,
   refuseCommandCommand,
   writeSharedRecordCommand,
+  noteOwnSellerCommand,
 ] as const
 
 export const house: Domain = {

@@ -18,7 +18,7 @@ const house = readOfGroup({
   answer: houseViewCodec,
   scope: ({ groupId }) => ({ groupId }),
   dependsOn: () => [],
-  fieldKeys: () => ({ settings: keys.house, revoked: keys.revocations }),
+  fieldKeys: () => ({ settings: keys.house, revoked: keys.revocations, earlierSellers: keys.access }),
   run: ({ state }) => houseView(state),
 })
 

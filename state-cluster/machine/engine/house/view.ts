@@ -3,10 +3,10 @@
  *
  * Source: docs/internals/spec.md HOUSE1, HOUSE2, HOUSE7.
  */
-import { added, count, list, mark, message, type ValueOf } from '../../../../lib/wire/codec.ts'
+import { added, count, flag, list, mark, message, type ValueOf } from '../../../../lib/wire/codec.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { houseSettings } from './commands.ts'
-import { revokedSubjects, signOuts } from './house.ts'
+import { earlierSellersShape, revokedSubjects, signOuts } from './house.ts'
 
 const revokedTokens = message('revoked tokens', {
   /** All tokens issued up to this time (epoch ms) are revoked; 0 if none are. */
@@ -24,10 +24,12 @@ export const houseViewCodec = message('house', {
   features: list(count),
   revoked: revokedTokens,
   hasLedger: added(mark),
+  earlierSellers: added(message('earlier sellers', { ...earlierSellersShape, isTrusted: flag })),
 })
 export type HouseView = ValueOf<typeof houseViewCodec>
 
 export function houseView({ group, house, ledger }: DomainState): HouseView {
+  const { earlierSellers } = house
   const revoked = {
     allUntilMs: house.revokedAllMs,
     subjects: house.revoked,
@@ -38,5 +40,8 @@ export function houseView({ group, house, ledger }: DomainState): HouseView {
     features: group.features,
     revoked,
     ...(ledger.isOpen && { hasLedger: true }),
+    ...(earlierSellers && {
+      earlierSellers: { ...earlierSellers, isTrusted: group.lastAtMs < earlierSellers.trustedUntilMs },
+    }),
   }
 }

@@ -65,8 +65,8 @@ export class Access extends Stored {
   links: readonly SignInLink[] = []
   former: ValueOf<typeof staffNames> = []
   /**
-   * A session from a clerk's link is over if it began before the time of its guest or its clerk here. The times rise strictly,
-   * so that servers can ask for the new ones.
+   * A session from a clerk's link is over if it began before the time of its guest, its clerk or its sale here. The times rise
+   * strictly, so that servers can ask for the new ones.
    */
   cutoffs: ValueOf<typeof linkCutoffs> = []
 

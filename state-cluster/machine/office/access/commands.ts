@@ -13,6 +13,7 @@ import {
   added,
   count,
   id,
+  list,
   mark,
   record,
   text,
@@ -24,7 +25,7 @@ import { declareCommand } from '../../core/command.ts'
 import { type ApplyContext, accepted, type Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
 import { publishAct, publishOperatorAct, sender } from '../../engine/house/acts.ts'
-import { linkFields, signInLink, staffFields } from './access.ts'
+import { linkFields, type SignInLink, signInLink, staffFields } from './access.ts'
 
 export const signInLinkUsed = accepted('sign_in_link', 208, {
   link: signInLink,
@@ -134,12 +135,19 @@ const revokeLinksCommand = declareCommand('revoke_links', 213, {
   by: sender,
   /** Revokes the links of this check-in instead, whoever issued them. */
   ofCheckIn: added(checkIn),
+  /** Revokes the links that work in these sales instead. They belong to `issuer`, for whom an operator no longer vouches. */
+  ofSales: added(list(id<SaleId>())),
 }).as({
-  run(context, { type: act, by, issuer, ofCheckIn }) {
+  feature: ({ ofSales }) => ofSales && 'own_sales',
+  run(context, { type: act, by, issuer, ofCheckIn, ofSales }) {
     if (ofCheckIn !== undefined) return revokeCheckInLinks(context, ofCheckIn)
     const { access } = context.state
-    access.links = access.links.filter((link) => link.issuer !== issuer || link.roles.join() !== 'bidder')
-    endLinkSessions(context, issuer)
+    const isRevoked = (link: SignInLink): boolean =>
+      ofSales === undefined
+        ? link.issuer === issuer && link.roles.join() === 'bidder'
+        : ofSales.some((saleId) => saleId === link.saleId)
+    access.links = access.links.filter((link) => !isRevoked(link))
+    for (const ended of ofSales ?? [issuer]) endLinkSessions(context, ended as SubjectId)
     for (const [guestId] of access.cutoffs)
       context.state.buyers.endPush(guestId, ({ linkIssuer }) => linkIssuer === issuer)
     publishOperatorAct(context, { act, object: issuer }, by)

@@ -29,13 +29,16 @@ export const setSaleStaffCommand = declareCommand('set_sale_staff', 212, {
   // An old retry must not give back a job that was taken away since.
   request: runOnce(({ jobs, saleId, staffId }) => [saleId, staffId, jobList.encode(jobs)]),
   run(context, command) {
-    const { changes, limits, sales } = context.state
+    const { changes, group, limits, sales } = context.state
     const { operator, requestId: request, saleId, staffId, subject: actor, type: act } = command
     const sale = sales.getFor(saleId, command)
     if (sale === undefined) return refuse('sale_not_found')
     if (!operator && actor !== sale.sellerId && !listManagers(sale.terms).includes(actor))
       return refuse('not_the_seller')
-    if (staffId === sale.sellerId) return refuse('terms_invalid')
+    // A former operator has only the jobs that they are given in the sales that they created.
+    const mayHaveJobs =
+      operator && staffId !== actor && sale.listedAs !== 'independent' && group.has('own_sales')
+    if (staffId === sale.sellerId && !mayHaveJobs) return refuse('terms_invalid')
 
     const { staff: before = [], ...terms } = sale.terms
     const jobs = saleJobs.filter((job) => command.jobs.includes(job))

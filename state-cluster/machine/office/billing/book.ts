@@ -49,9 +49,18 @@ type Fields<Event> = Omit<Event, 'type' | 'bookId' | 'atMs'>
 
 export const isLive = ({ voided }: Purchase): boolean => voided === undefined
 
-export function headerOfSale({ sellerId, terms }: Sale): BookHeader {
+export function headerOfSale({ listedAs, sellerId, terms }: Sale): BookHeader {
   const { auctioneers, charges, currency, staff, title } = terms
-  return { kind: 'sale', sellerId, auctioneers, currency, title, charges, ...(staff && { staff }) }
+  return {
+    kind: 'sale',
+    sellerId,
+    auctioneers,
+    currency,
+    title,
+    charges,
+    ...(staff && { staff }),
+    ...(listedAs && { listedAs }),
+  }
 }
 
 /** Lists every field, because copying with a spread makes objects that are several times slower and larger. */

@@ -68,8 +68,8 @@ export class BooksRow extends Stored {
   }
 }
 
-export function headerOfAuction({ terms: { currency, sellerId, title } }: Auction): BookHeader {
-  return { kind: 'auction', sellerId, auctioneers: [], currency, title }
+export function headerOfAuction({ terms: { currency, listedAs, sellerId, title } }: Auction): BookHeader {
+  return { kind: 'auction', sellerId, auctioneers: [], currency, title, ...(listedAs && { listedAs }) }
 }
 
 export class BillingBooks implements BookWriter {

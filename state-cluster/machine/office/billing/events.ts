@@ -8,6 +8,7 @@
  * All three are internal, and retention never removes them. Events name people by id only.
  * Source: docs/internals/spec.md PURCHASE1, PURCHASE5.
  */
+
 import {
   added,
   type Codec,
@@ -29,6 +30,7 @@ import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import type { PurchaseVia } from '../../../../protocol/office/billing/purchase-terms.ts'
 import type { ByType } from '../../core/command.ts'
 import { eventOf } from '../../engine/auctions/archive-events.ts'
+import { listedAs } from '../../engine/auctions/commands.ts'
 import { appliedClass, chargedTax } from '../../engine/auctions/sales/charge-classes.ts'
 import { charges, saleStaff } from '../../engine/auctions/sales/commands.ts'
 import { type Concerns, onlyStaff, registerConcerns } from './concerns.ts'
@@ -57,7 +59,7 @@ export const headerShape = {
   /** A sale's premium, tax and fee. Absent for an auction, and for a sale that was removed before it had a book. */
   charges: optional(charges),
 }
-const describedShape = { ...headerShape, staff: saleStaff }
+const describedShape = { ...headerShape, staff: saleStaff, listedAs }
 export type BookHeader = RecordOf<typeof describedShape>
 
 /** A book's first event. It is written again when the sale is removed, with the terms that it had then. */

@@ -14,6 +14,7 @@ import {
 } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../core/domain.ts'
+import { listedAs } from '../../engine/auctions/commands.ts'
 import { saleStaff } from '../../engine/auctions/sales/commands.ts'
 import { type Disclosure, disclosureOf } from '../../engine/auctions/sales/joining.ts'
 import type { Book, Purchase } from './book.ts'
@@ -38,6 +39,7 @@ export const bookViewCodec = message('book', {
   isMarketplace: added(mark),
   /** The book has sold without a platform fee, and keeps having none. The owner of a reverse auction has sold nothing. */
   hasSoldWithoutFee: added(mark),
+  listedAs,
 })
 export type BillingBookView = ValueOf<typeof bookViewCodec>
 
@@ -59,6 +61,7 @@ export function bookView(state: DomainState, book: Book): BillingBookView {
     ...(isMarketplace && { isMarketplace: true as const }),
     ...(!isMarketplace && hasSold && { hasSoldWithoutFee: true as const }),
     ...(staff && { staff }),
+    ...(header.listedAs && { listedAs: header.listedAs }),
   }
 }
 

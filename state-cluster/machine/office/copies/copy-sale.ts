@@ -11,6 +11,7 @@ import { paddleNumberMax } from '../../../../protocol/limits.ts'
 import { declareCommand } from '../../core/command.ts'
 import type { Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
+import { listedAs } from '../../engine/auctions/commands.ts'
 import { saleTerms } from '../../engine/auctions/sales/commands.ts'
 import { saleFault } from '../../engine/auctions/sales/create-sale.ts'
 import { join } from '../../engine/auctions/sales/joining.ts'
@@ -46,7 +47,9 @@ const beginCopyCommand = declareCommand('begin_copy', 672, {
     appeals: list(record('appeal', appealShape)),
     items: list(record('item', itemShape)),
   }),
+  listedAs,
 }).as({
+  feature: (command) => command.listedAs && 'own_sales',
   mayRepeat: true,
   run(context, command) {
     const { books, limits, sales } = context.state
@@ -57,7 +60,8 @@ const beginCopyCommand = declareCommand('begin_copy', 672, {
       if (saleId.includes(':') || saleFault(terms, limits) !== undefined) return refuse('terms_invalid')
       if (books.get(saleId) !== undefined) return refuse('sale_exists')
       if (sales.size >= limits.salesMax) return refuse('limit_exceeded')
-      sales.add(new Sale(saleId, { sellerId, madeMs: context.atMs, terms, stage: 'draft' }))
+      const owner = command.listedAs && { listedAs: command.listedAs }
+      sales.add(new Sale(saleId, { sellerId, madeMs: context.atMs, terms, stage: 'draft', ...owner }))
       publishSaleAct(context, 'copy_sale', { ...sender, saleId })
       const by = sender.subject
       book.append(context, saleCopied, { from })

@@ -93,7 +93,7 @@ export class MatchSearch {
 
   private isDaily({ sales }: DomainState, { saleId }: Shelf): boolean {
     const sale = saleId && sales.get(saleId)
-    return sale === undefined || findSellerName(this.first, sale.sellerId) !== undefined
+    return sale === undefined || findSellerName(this.first, sale) !== undefined
   }
 
   /** Until the feature is on, a match also needs an interest among its tags. */

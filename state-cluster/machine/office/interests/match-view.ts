@@ -1,4 +1,5 @@
 /** Describes an auction that matches a buyer's interests, for their page and for a notice. Source: docs/internals/spec.md MATCH5. */
+
 import {
   added,
   count,
@@ -19,8 +20,14 @@ import {
   listWholeWords,
 } from '../../../../protocol/auctions/interest-words.ts'
 import { detailsOf, thumbnailOf } from '../../../../protocol/auctions/lot-details.ts'
-import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
-import { vouchedOrigin } from '../../../../protocol/office/billing/marketplace-terms.ts'
+import type { AuctionId } from '../../../../protocol/ids.ts'
+import { describeEntry, platformId } from '../../../../protocol/office/billing/marketplace-terms.ts'
+import {
+  decideStanding,
+  isKnownOperator,
+  type Listing,
+  type SellerFacts,
+} from '../../../../protocol/sales/seller-standing.ts'
 import { compact } from '../../core/compact.ts'
 import type { DomainState } from '../../core/domain.ts'
 import type { Auction } from '../../engine/auctions/auction.ts'
@@ -67,10 +74,23 @@ export interface Found {
   readonly auction: Auction
 }
 
-/** `first` is the state of the first group, which has the original of the register. */
-export function findSellerName(first: DomainState, sellerId: SubjectId): string | undefined {
-  const entry = first.consignors.get(sellerId)
-  return entry?.inMarketplace && entry.origin !== vouchedOrigin ? (entry.names[0] ?? sellerId) : undefined
+/** The name of an independent seller. An unknown one may be an operator. `first` is the state of the first group. */
+export function findSellerName(first: DomainState, listing: Listing): string | undefined {
+  const { sellerId } = listing
+  if (decideStanding(viewSellerFacts(first), listing) !== 'independent') return undefined
+  return first.consignors.get(sellerId)?.names[0] ?? first.buyers.get(sellerId)?.name ?? sellerId
+}
+
+function viewSellerFacts({ access, consignors, group, house }: DomainState): SellerFacts {
+  const { earlierSellers: earlier, operatorIds = [] } = house
+  return {
+    hasFee: consignors.get(platformId)?.inMarketplace === true,
+    trustsEarlier: !group.has('own_sales') || group.lastAtMs < (earlier?.trustedUntilMs ?? 0),
+    isOperator: (id) => isKnownOperator(id, operatorIds, earlier),
+    wasInvited: (id) =>
+      access.staff.some((one) => one.id === id) || access.former.some(([one]) => one === id),
+    findEntry: (id) => describeEntry(consignors.get(id)),
+  }
 }
 
 interface Parsed {
@@ -144,7 +164,7 @@ export function viewMatch(first: DomainState, found: Found, interests: readonly 
     isScheduled: status === 'scheduled',
     opensAtMs,
     closesAtMs: terms.isLive || status === 'paused' ? undefined : closesAtMs,
-    sellerName: findSellerName(first, terms.sellerId),
+    sellerName: findSellerName(first, found.state.sales.ofLot(auction) ?? terms),
     interests: matched.map(({ interest }) => interest),
     price: viewPrice(found),
     picture,

@@ -143,7 +143,7 @@ function findSaleNews({ buyer, first, search, sources }: Reader, saleId: SaleId,
     told: { saleId, facts },
     place: found?.sale.terms.place,
     hasEarlierLot: matches.some(({ closesAtMs = dateMs }) => closesAtMs < dateMs) || undefined,
-    sellerName: found && findSellerName(first, found.sale.sellerId),
+    sellerName: found && findSellerName(first, found.sale),
   })
 }
 

@@ -6,6 +6,7 @@ import { keys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { siteWebhook } from './index.ts'
 import { type LotReported, lotKind } from './lot-feed.ts'
+import { sellerReads } from './seller-reads.ts'
 
 const lotEventsPerPage = 200
 
@@ -44,4 +45,4 @@ const lotFeed = readOfGroup({
   },
 })
 
-export const marketplaceReads = { siteWebhooks, lotFeed }
+export const marketplaceReads = { siteWebhooks, lotFeed, ...sellerReads }

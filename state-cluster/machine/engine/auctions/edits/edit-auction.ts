@@ -57,7 +57,10 @@ export const editAuctionCommand = declareCommand('edit_auction', 224, {
   lot: added(text(16)),
   /** The new duration only makes room for another lot, so a draft's default times stay default times. */
   makesRoom: added(mark),
+  /** The sender acts for an independent seller, so only a harmless edit keeps the hidden bids. */
+  isIndependent: added(mark),
 }).as({
+  feature: ({ isIndependent }) => isIndependent && 'own_sales',
   // An unknown format may come from a newer release.
   isComputable: ({ patch: { format } }) => format === undefined || formatOf(format) !== undefined,
   request: {
@@ -112,8 +115,9 @@ export function applyEdit(
   const version = old.version + 1
   const hadWaitingBook = hasWaitingBook(state, auction)
   const mayConcernBidders = isLocked(auction) || mayHaveHiddenBids(auction) || reason !== undefined
+  // A raised reserve may be hidden, and the bidders whose bids it voids must still be told.
   const correction: Correction | undefined =
-    fields.length > 0 && mayConcernBidders && !plan.undoesInterruption
+    (fields.length > 0 || plan.voidsBids) && mayConcernBidders && !plan.undoesInterruption
       ? {
           version,
           atMs,
@@ -236,7 +240,7 @@ export function publishEdit(
 ): void {
   const { atMs, state } = context
   const place = stamp(context, auction)
-  const { id, seq, epoch, owner, sellerId, corrections, ...view } = viewOf(state, auction)
+  const { id, seq, epoch, owner, sellerId, listedAs, corrections, ...view } = viewOf(state, auction)
   context.publish({
     type: 'auction_edited',
     ...place,

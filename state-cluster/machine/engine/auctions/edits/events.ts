@@ -9,7 +9,7 @@ import { lotChange, saleEvent } from '../sales/events.ts'
 import { viewShape } from '../view.ts'
 import { correction } from './revision.ts'
 
-const { id, seq, epoch, owner, sellerId, corrections, ...editedShape } = viewShape
+const { id, seq, epoch, owner, sellerId, listedAs, corrections, ...editedShape } = viewShape
 
 export const auctionEdited = auctionEvent('auction_edited', 224, {
   /** The public fields that changed, by their names in the protocol. */

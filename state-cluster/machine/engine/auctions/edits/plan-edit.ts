@@ -6,6 +6,7 @@
  */
 
 import { completeTerms } from '../../../../../protocol/auctions/formats.ts'
+import { isHarmlessLotEdit } from '../../../../../protocol/auctions/harmless-edits.ts'
 import { stepsToFloor } from '../../../../../protocol/auctions/price-schedule.ts'
 import { chargesOn } from '../../../../../protocol/sales/charges.ts'
 import { lotOfId, placeOfLot } from '../../../../../protocol/sales/lots.ts'
@@ -36,6 +37,8 @@ interface EditRequest {
   readonly closesAtMs?: number
   /** The terms that the lot's sale is about to get. */
   readonly saleTerms?: SaleTerms
+  /** The edit is an independent seller's. */
+  readonly isIndependent?: true | undefined
 }
 
 export interface EditPlan {
@@ -91,7 +94,7 @@ export function resolveIncrements(
 export function planEdit(
   state: DomainState,
   auction: Auction,
-  { closesAtMs, patch: wanted, reason, saleTerms }: EditRequest,
+  { closesAtMs, isIndependent, patch: wanted, reason, saleTerms }: EditRequest,
   atMs: number,
 ): EditPlan | Rejected {
   const { limits, sales, tags } = state
@@ -151,7 +154,21 @@ export function planEdit(
     ? planCorrection(state, auction, plan, reason, atMs)
     : planChange(state, auction, plan, atMs)
   const hasTooManyTags = tags.size + tags.countNew(terms.tags) > limits.distinctTagsMax
-  return decided.ok && hasTooManyTags ? refuseField('limit_exceeded', 'tags') : decided
+  if (!decided.ok) return decided
+  if (hasTooManyTags) return refuseField('limit_exceeded', 'tags')
+
+  const mayTakeMore =
+    isIndependent && !isLocked(auction) && mayHaveHiddenBids(auction) && !isHarmless(auction, decided)
+  return mayTakeMore ? { ...decided, voidsBids: true } : decided
+}
+
+function isHarmless({ format, terms: old }: Auction, { fields, terms }: EditPlan): boolean {
+  return isHarmlessLotEdit({
+    fields,
+    before: { openingBid: old.openingBid, reserve: old.reserve, lotFee: old.lotTerms?.fee },
+    after: { openingBid: terms.openingBid, reserve: terms.reserve, lotFee: terms.lotTerms?.fee },
+    isReverse: format.direction === 'falling',
+  })
 }
 
 /** A time in the past means "now", which changes nothing if the auction has already opened. */

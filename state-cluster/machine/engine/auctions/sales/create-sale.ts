@@ -18,6 +18,7 @@ import type { Patch } from '../../../core/patch-codec.ts'
 import { refuse } from '../../../core/refuse.ts'
 import { requested, resent } from '../../../core/requested.ts'
 import { publishCreation } from '../../house/acts.ts'
+import { listedAs } from '../commands.ts'
 import { softCloseFault } from '../terms.ts'
 import { recordConditions } from '../versions.ts'
 import { type SaleTerms, saleTerms } from './commands.ts'
@@ -68,7 +69,9 @@ export const createSaleCommand = declareCommand('create_sale', 112, {
   terms: saleTerms,
   ...resent,
   isDraft: added(mark),
+  listedAs,
 }).as({
+  feature: (command) => command.listedAs && 'own_sales',
   request: {
     content: ({ isDraft, saleId, terms }) => [saleId, saleTerms.encode(terms), ...(isDraft ? [true] : [])],
     isOwnRow: false,
@@ -100,6 +103,7 @@ export const createSaleCommand = declareCommand('create_sale', 112, {
         madeMs: atMs,
         terms,
         ...(command.isDraft && { stage: 'draft' }),
+        ...(command.listedAs && { listedAs: command.listedAs }),
       }),
     )
     publishCreation(context, command.isDraft ? { ...command, type: 'create_draft' } : command, saleId)

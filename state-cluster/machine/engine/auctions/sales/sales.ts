@@ -33,6 +33,7 @@ import { Stored } from '../../../core/changes.ts'
 import { keys, type TouchedKeys } from '../../../core/keys.ts'
 import { mergeAfter, OrderedSet } from '../../../core/ordered-set.ts'
 import type { Auction } from '../auction.ts'
+import { listedAs } from '../commands.ts'
 import { type Arrangement, arrangement } from './arrangement.ts'
 import {
   depositKind as depositWord,
@@ -106,6 +107,7 @@ export const saleRow = record('sale', {
   comingUp: added(list(lotNumber)),
   lastCallMs: added(count),
   wasCalledOff: added(mark),
+  listedAs,
 })
 
 export const acceptance = record('accepted conditions', { conditionsVersion: count, atMs: count })
@@ -181,6 +183,8 @@ export interface Sender {
 export class Sale extends Stored {
   readonly id: SaleId
   readonly sellerId: SubjectId
+  /** Absent if the sale is from before the feature `own_sales`. */
+  readonly listedAs: ValueOf<typeof listedAs>
   readonly madeMs: number
   terms: SaleTerms
   /** Only staff see a draft. A sale that is being published is public, but some of its lots are still drafts. */
@@ -242,6 +246,7 @@ export class Sale extends Stored {
     const { lastAutomatic, lastOver, madeMs, opened, sellerId, terms } = row
     this.id = id
     this.sellerId = sellerId
+    this.listedAs = row.listedAs
     this.madeMs = madeMs
     this.terms = terms
     this.stage = row.stage
@@ -412,6 +417,7 @@ export class Sale extends Stored {
       ...(this.comingUp && { comingUp: this.comingUp }),
       ...(this.lastCallMs !== undefined && { lastCallMs: this.lastCallMs }),
       ...(this.wasCalledOff && { wasCalledOff: true }),
+      ...(this.listedAs && { listedAs: this.listedAs }),
     })
   }
 }

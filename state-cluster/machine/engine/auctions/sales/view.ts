@@ -22,6 +22,7 @@ import {
 import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
 import type { DomainState } from '../../../core/domain.ts'
+import { listedAs } from '../commands.ts'
 import { auctionViewCodec } from '../view.ts'
 import { isKnownToBid } from '../visibility.ts'
 import { exposureOf, limitOf, publicExposureOf } from './bidder-checks.ts'
@@ -54,6 +55,7 @@ export const saleViewCodec = message('sale', {
   postponed: added(postponed),
   lostBids: added(gap),
   wasCalledOff: added(mark),
+  listedAs,
 })
 export type SaleView = ValueOf<typeof saleViewCodec>
 
@@ -100,6 +102,7 @@ export function saleView(state: DomainState, sale: Sale): SaleView {
     conditionsVersion,
     ...(stage !== undefined && { stage }),
     ...(sale.wasCalledOff && { wasCalledOff: true }),
+    ...(sale.listedAs && { listedAs: sale.listedAs }),
     ...(sale.isHidden && { isHidden: true }),
     ...(sale.pausedAtMs !== undefined && { pausedAtMs: sale.pausedAtMs }),
     ...(effectiveClosesAtMs !== undefined && { effectiveClosesAtMs }),

@@ -14,7 +14,8 @@ import type { Consignor } from './register.ts'
 
 /** Whether the platform has collected for the seller in this book. */
 export function isMarketplaceBook({ consignors }: DomainState, book: Book): boolean {
-  const { sellerId } = book.header
+  const { listedAs, sellerId } = book.header
+  if (listedAs === 'house') return false
   return consignors.get(sellerId)?.inMarketplace === true && findAccount(book, sellerId).terms !== undefined
 }
 
@@ -25,10 +26,13 @@ export function findMarketplaceSeller(
   auctionId: AuctionId,
 ): Consignor | undefined {
   const platform = consignors.get(platformId)
-  const seller = platform && consignors.get(book.header.sellerId)
+  // The house's own sales bear no fee, even if their seller has since become an independent one.
+  if (platform === undefined || book.header.listedAs === 'house') return undefined
+
+  const seller = consignors.get(book.header.sellerId)
   // In a reverse auction the seller is the payer.
   if (!seller?.inMarketplace || auctions.get(auctionId)?.format.direction === 'falling') return undefined
-  const first = platform?.inMarketplace && book.purchases.length === 0 ? platform.terms : undefined
+  const first = platform.inMarketplace && book.purchases.length === 0 ? platform.terms : undefined
   const terms = findAccount(book, seller.id).terms ?? first
   return terms && { ...seller, terms }
 }

@@ -11,6 +11,7 @@
  */
 
 import { added, type Codec, mark } from '../../../../../../lib/wire/codec.ts'
+import { findVoidingSaleField } from '../../../../../../protocol/auctions/harmless-edits.ts'
 import { defaultIncrements, flattenTable, type IncrementTable } from '../../../../../../protocol/money.ts'
 import { chargesOn, mayCostMore } from '../../../../../../protocol/sales/charges.ts'
 import { declareCommand } from '../../../../core/command.ts'
@@ -101,7 +102,10 @@ export const editSaleCommand = declareCommand('edit_sale', 192, {
   move: added(dateMove),
   /** Replaces the patch: ends the notice that a restore may have lost bids. */
   endsLostBids: added(mark),
+  /** The sender acts for an independent seller, so only a harmless edit keeps the hidden bids. */
+  isIndependent: added(mark),
 }).as({
+  feature: ({ isIndependent }) => isIndependent && 'own_sales',
   request: {
     content: ({ endsLostBids, move, patch, saleId, version }) => [
       saleId,
@@ -260,7 +264,7 @@ function editPublished(
     if (closesAtMs === undefined ? lots.some(isNeeded) : closesAtMs <= atMs)
       return refuseField('terms_invalid', 'closesAt')
   }
-  const plans = planLots(context, sale, terms, lots)
+  const plans = planLots(context, sale, terms, lots, command.isIndependent)
   if (!Array.isArray(plans)) return plans
   const before = sale.terms
   replaceTerms(state, sale, terms)
@@ -318,7 +322,9 @@ function planLots(
   sale: Sale,
   terms: SaleTerms,
   lots: readonly Auction[],
+  isIndependent: true | undefined,
 ): (readonly [Auction, EditPlan])[] | Rejected {
+  const harmful = isIndependent && findVoidingSaleField(listChanges(sale.terms, terms))
   const { charges, currency } = terms
   const plans: (readonly [Auction, EditPlan])[] = []
   const changesCurrency = currency !== sale.terms.currency
@@ -332,19 +338,24 @@ function planLots(
     const { changesTable, newTable, oldTable } = change
     const fee = lot.terms.lotTerms?.fee
     const mayBeBidOn = sale.paddles.length > 0 && !lot.hasEnded && mayHaveHiddenBids(lot)
-    const voidsBids =
+    const raisesCharges =
       mayBeBidOn &&
       !isCorrectable(state, 'charges') &&
       mayCostMore(chargesOn(sale.charges, fee), chargesOn(charges, fee))
     const isUnbid = !lot.hasEnded && !isPastClose(lot, atMs) && !isLocked(lot)
+    const cause = raisesCharges ? 'charges' : mayBeBidOn && isUnbid ? harmful : undefined
+    const voidsBids = cause !== undefined
     const takesTable = changesTable && isUnbid && isSameTable(lot.terms.increments, oldTable)
     if (!voidsBids && !changesCurrency && !takesTable) continue
-    const field = changesCurrency ? 'currency' : voidsBids ? 'charges' : 'increments'
+    const field = changesCurrency ? 'currency' : (cause ?? 'increments')
     if (lot.hasEnded || isPastClose(lot, atMs)) return refuseField('terms_locked', field)
     const patch = { currency, ...(takesTable && { increments: newTable }) }
-    const plan = planEdit(state, lot, { patch, saleTerms: terms }, atMs)
+    const plan = planEdit(state, lot, { patch, saleTerms: terms, isIndependent }, atMs)
     if (!plan.ok) return refuseField('terms_locked', field)
-    plans.push([lot, voidsBids ? { ...plan, fields: ['charges', ...plan.fields], voidsBids } : plan])
+    plans.push([
+      lot,
+      voidsBids ? { ...plan, fields: [...new Set([cause, ...plan.fields])], voidsBids } : plan,
+    ])
   }
   return plans
 }

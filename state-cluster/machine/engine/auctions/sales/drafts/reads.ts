@@ -27,7 +27,7 @@ import { hashPlain, hexOf } from '../../../../core/plain.ts'
 import { readOfGroup } from '../../../../core/read.ts'
 import { placeholderOwner } from '../../archive.ts'
 import type { Auction } from '../../auction.ts'
-import { type AuctionTerms, auctionTerms, bySchedule, privateFields } from '../../commands.ts'
+import { type AuctionTerms, auctionTerms, bySchedule, listedAs, privateFields } from '../../commands.ts'
 import { currentTerms, isLocked } from '../../edits/plan-edit.ts'
 import { auctionStatus } from '../../events.ts'
 import { buildAuction } from '../../new-auction.ts'
@@ -37,7 +37,7 @@ import { visibleCount } from '../../visibility.ts'
 import { incrementsOfSale } from '../live/terms.ts'
 import { lotsPerPageMax, ofSale, pageOf } from '../reads.ts'
 import type { Sale } from '../sales.ts'
-import { closeAfter, followsSchedule, withSaleDefaults } from '../schedule.ts'
+import { closeAfter, followsSchedule, saleOfLotId, withSaleDefaults } from '../schedule.ts'
 import { findSection, termsOfLot, termsOfSection } from '../sections/terms.ts'
 import { lotPageCodec } from '../view.ts'
 import { draftTerms, findDraftSale } from './draft-lots.ts'
@@ -53,6 +53,7 @@ const staffTermsCodec = message('terms for staff', {
   version: count,
   status: auctionStatus,
   hasBids: flag,
+  listedAs,
 })
 export type StaffTerms = ValueOf<typeof staffTermsCodec>
 
@@ -126,6 +127,7 @@ function startPreviews(sale: Sale): (state: DomainState, auctionId: AuctionId) =
 function describe(state: DomainState, auction: Auction, terms: AuctionTerms, version: number): StaffTerms {
   const { id, status } = auction
   const hasBids = isLocked(auction) || visibleCount(auction) > 0
+  const listing = saleOfLotId(state, id) ?? auction.terms
   return {
     id,
     sellerId: auction.terms.sellerId,
@@ -134,6 +136,7 @@ function describe(state: DomainState, auction: Auction, terms: AuctionTerms, ver
     version,
     status,
     hasBids,
+    ...(listing.listedAs && { listedAs: listing.listedAs }),
   }
 }
 

@@ -1,0 +1,26 @@
+/** Warns an independent seller before an edit voids hidden bids. No page knows whether there are any. */
+import { factsOfFormat } from '../../../../protocol/auctions/formats.ts'
+import { isHarmlessLotEdit } from '../../../../protocol/auctions/harmless-edits.ts'
+import type { StaffTermsBody } from '../../../../protocol/sales/catalogue-answers.ts'
+import type { App } from '../../base/app.ts'
+import { t } from '../../base/text.ts'
+
+/** Everybody who edits a sale holds this permission, unless its seller is independent. */
+export const isIndependentSale = ({ permissions }: { readonly permissions?: readonly string[] }): boolean =>
+  permissions !== undefined && !permissions.includes('purchases.assign')
+
+type Lot = Pick<StaffTermsBody, 'format' | 'hasBids' | 'lotFee' | 'openingBid' | 'reserve' | 'status'>
+
+/** Whether this patch of a published lot voids the sealed or absentee bids that the lot may have. */
+export function voidsHiddenBids(lot: Lot, patch: Readonly<Record<string, unknown>>): boolean {
+  const { direction, isSealed } = factsOfFormat(lot.format)
+  if (lot.hasBids || (!isSealed && lot.status !== 'scheduled')) return false
+
+  const edit = { fields: Object.keys(patch), before: lot, after: { ...lot, ...patch } }
+  return !isHarmlessLotEdit({ ...edit, isReverse: direction === 'falling' })
+}
+
+export function confirmVoiding(app: App): Promise<boolean> {
+  const question = t`This change could make a bid cost more. It voids the sealed or absentee bids that may have been left on the lots concerned, and their bidders are told.`
+  return app.ask(question, t`Save and void the bids`)
+}
