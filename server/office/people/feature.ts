@@ -1,8 +1,10 @@
 /** The routes, rules and background jobs of registration, sign-in, check-in, merges and erasure. */
 
 import type { Policy } from '../../engine/access/rules.ts'
+import { tokenHandlers } from '../../engine/access/token-routes.ts'
 import type { Engine, Job } from '../../engine/feature.ts'
 import type { DebtSources } from '../directory/debts.ts'
+import { listWebhooksToCheck } from '../directory/webhooks-to-check.ts'
 import { blockHandlers } from './buyers/block-routes.ts'
 import { endpointHandlers } from './buyers/endpoint-routes.ts'
 import { ErasureSweeper } from './buyers/erasure.ts'
@@ -20,6 +22,11 @@ import type { EmailSignIn } from './sign-in/email-sign-in.ts'
 import { signInHandlers } from './sign-in/routes.ts'
 import { staffHandlers } from './sign-in/staff-routes.ts'
 
+/** Replaces the engine's own handler, because the engine does not know the site's webhooks. */
+const revocationHandlers = (engine: Engine) => ({
+  revokeTokens: tokenHandlers({ ...engine, listWebhooksToCheck }).revokeTokens,
+})
+
 export const people = {
   routes: [
     buyerHandlers,
@@ -28,6 +35,7 @@ export const people = {
     watchHandlers,
     personalDataHandlers,
     ({ cluster }: Engine) => blockHandlers(cluster),
+    revocationHandlers,
     signInHandlers,
     staffHandlers,
     identityHandlers,

@@ -66,3 +66,16 @@ test('ENDPOINT5 an erasure takes the paused address too', async () => {
   await must('/buyers', { name: 'Ada' }, await issueToken())
   expect(await must(`/buyers/${id}`)).not.toHaveProperty('pausedEndpoint')
 })
+
+test("ENDPOINT5 revoking an operator lists the site's webhooks, and revoking everybody pauses none", async () => {
+  const { house, listReceivers, must } = await registerAda()
+  const url = 'https://shop.example/hook'
+  await must('/marketplace/webhooks', { url }, await house.tokenFor('olga', 'operator'))
+  const listed = { siteWebhooks: [{ url }] }
+  expect(await must('/tokens/revoke', { subject: 'olga' })).toMatchObject(listed)
+  const invited = await must('/staff', { name: 'Ola', role: 'operator' })
+  expect(await must(`/staff/${invited['id']}/set-up`)).toMatchObject(listed)
+
+  expect(await must('/tokens/revoke', {})).toMatchObject(listed)
+  expect(await listReceivers()).toEqual([main, extra])
+})
