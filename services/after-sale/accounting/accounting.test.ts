@@ -254,13 +254,19 @@ describe.skipIf(!hasPostgres)('orders and the books', () => {
   test('AFTER24 a payment that was taken without the books is reported to them later', async () => {
     const house = await openHouse()
     const bank = openBank()
-    const parties = { payments: bank.party }
-    const early = await start(house, { parties, books: undefined })
+    const real = connectBooks(house.cluster)
+    let areBooksOn = false
+    const books: typeof real = {
+      ...real,
+      readChanges: async (wanted) => ({ ...(await real.readChanges(wanted)), isOn: areBooksOn }),
+      readStanding: async (named) => (areBooksOn ? await real.readStanding(named) : { status: 'off' }),
+    }
+    const { expectOrders } = await start(house, { parties: { payments: bank.party }, books })
     const { invoice, lot, purchases } = await house.sell({ ann: 10_000 })
-    await early.expectOrders(lot, { ...delivered, total: 13_000 })
-    await early.stop()
+    await expectOrders(lot, { ...delivered, total: 13_000 })
 
-    await start(house, { parties }, false)
+    areBooksOn = true
+    await house.openLot({})
     await vi.waitFor(async () => {
       const [purchase] = await purchases()
       expect(purchase).toMatchObject({ payment: 'paid' })

@@ -70,7 +70,8 @@ test('ENDPOINT5 an erasure takes the paused address too', async () => {
 test("ENDPOINT5 revoking an operator lists the site's webhooks, and revoking everybody pauses none", async () => {
   const { house, listReceivers, must } = await registerAda()
   const url = 'https://shop.example/hook'
-  await must('/marketplace/webhooks', { url }, await house.tokenFor('olga', 'operator'))
+  const webhook = { id: 'shop', url, version: 1, positions: [0], notBeforeMs: 0, failures: 0 }
+  await house.cluster.propose(house.cluster.groupOf(), { type: 'save_site_webhook', webhook })
   const listed = { siteWebhooks: [{ url }] }
   expect(await must('/tokens/revoke', { subject: 'olga' })).toMatchObject(listed)
   const invited = await must('/staff', { name: 'Ola', role: 'operator' })
