@@ -475,9 +475,9 @@ class Api:
         """Sets or removes the platform fee, for auctions and sales that have sold nothing yet."""
         return cast(models.ShowPlatformFeeResponse, await self._house.request("POST", path_of("marketplace", "fee"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
-    async def list_sellers(self, *, entries: Literal['true'] | None = None) -> models.ListSellersResponse:
+    async def list_sellers(self, *, entries: Literal['true'] | None = None, review: Literal['true'] | None = None) -> models.ListSellersResponse:
         """Lists the independent sellers; a seller sees only their own entry."""
-        return cast(models.ListSellersResponse, await self._house.request("GET", path_of("marketplace", "sellers"), result="json", query={"entries": entries}))
+        return cast(models.ListSellersResponse, await self._house.request("GET", path_of("marketplace", "sellers"), result="json", query={"entries": entries, "review": review}))
 
     async def save_seller(self, body: models.SaveSellerRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.SaveSellerResponse:
         """Enters an independent seller, which is final, changes the name on their statements, or vouches for them."""

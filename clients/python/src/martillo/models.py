@@ -1776,10 +1776,28 @@ _ListSellersResponse_entries = TypedDict("_ListSellersResponse_entries", {
     "amount": "int",
 })
 
+_ListSellersResponse_review_unlisted = TypedDict("_ListSellersResponse_review_unlisted", {
+    "id": "str",
+    "name": "str",
+    "isEarlier": "NotRequired[Literal[True]]",
+})
+
+_ListSellersResponse_review_liveSales = TypedDict("_ListSellersResponse_review_liveSales", {
+    "sellerId": "str",
+    "title": "str",
+})
+
+_ListSellersResponse_review = TypedDict("_ListSellersResponse_review", {
+    "unlisted": "list[_ListSellersResponse_review_unlisted]",
+    "liveSales": "list[_ListSellersResponse_review_liveSales]",
+    "trustedUntil": "NotRequired[int]",
+})
+
 ListSellersResponse = TypedDict("ListSellersResponse", {
     "sellers": "list[SaveSellerResponse]",
     "isIndependent": "NotRequired[Literal[True]]",
     "entries": "NotRequired[list[_ListSellersResponse_entries]]",
+    "review": "NotRequired[_ListSellersResponse_review]",
 })
 
 SaveSellerRequest = TypedDict("SaveSellerRequest", {
