@@ -229,8 +229,9 @@ test.runIf(here)(
     const { id, lot } = await createSale('Today’s clocks', { opensAt: Date.now() + 3_600_000 })
     for (const title of ['March', 'April', 'May']) await createSale(title)
     const page = await open(ada.token, '', { viewport: screens.laptop, locale: 'en-US' })
-    await waitForText(page.locator('.home-coming').first(), 'Today’s clocks')
-    expect(await page.getByText('Live now').count()).toBe(0)
+    const coming = page.locator('.home-coming').first()
+    await waitForText(coming, 'Today’s clocks')
+    expect(await coming.getByText('Live now').count()).toBe(0)
 
     await direct(lot(1), 'open')
     const card = page.getByRole('region', { name: 'Today’s clocks' })

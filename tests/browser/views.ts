@@ -198,6 +198,7 @@ export async function furnish(house: House): Promise<Views> {
   const ofSeller: readonly View[] = [
     ['desk', `desk/${id}`, 'Sell to Paddle 1', 'Vender a Paleta 1'],
     ['room', `room/${id}?EUR=0.9&JPY=150`, '€164', 'Próxima puja'],
+    ['run', `manage/${id}/evening`, 'Needs you', 'Por atender'],
     ['giving', `manage/${id}/giving`, 'Enter pledges', 'Anotar aportaciones'],
     ['print', `manage/${id}/print`, 'Table cards', 'Tarjetas de mesa'],
     ['projector', `projector/${id}`, 'Total raised', 'Total recaudado'],

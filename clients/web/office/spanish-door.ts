@@ -14,7 +14,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Instead of {0}': 'En lugar de {0}',
   '{0} has come instead': '{0} ha venido en su lugar',
   Arrived: 'Ha llegado',
-  Arrivals: 'Llegadas',
   'Checked in {0}': 'Llegada: {0}',
   'Next guest': 'Siguiente invitado',
   'Undo check-in': 'Deshacer la llegada',
