@@ -65,7 +65,7 @@ test.runIf(here)(
     const ana = (await traderOn('Ana', 'es-ES')).page
     const { page: bob, token } = await traderOn('Bob', 'en-US')
 
-    await ana.getByRole('link', { name: 'Mercados' }).click()
+    await ana.getByRole('link', { name: 'Mercados', exact: true }).click()
     await ana.getByText('Sin operaciones').waitFor()
     await ana.getByRole('link', { name: /gold/ }).click()
     await ana.locator('.ticket').getByText('Vender', { exact: true }).first().click()
