@@ -54,7 +54,7 @@ const useStandIns: Plugin = {
 }
 
 /** A page in Spanish has loaded its texts before it starts. */
-const notForBidders = /clients\/web\/((office|desk|staff)\/|base\/all-spanish)/
+const notForBidders = /clients\/web\/((office|desk|staff|tour)\/|base\/all-spanish)/
 
 /** Tells preload.ts every file that a bidder's page can come to need, nearest to the entry point first. */
 const listBidderFiles: Plugin = {

@@ -257,6 +257,7 @@ async function startNotifications(
         ...parts,
         ...shared?.forNotifier,
         site: config.server,
+        isDemo: config.process.demo,
         config: { ...config.notifier, ...office.mail, ...office.texts },
         dataFolder,
         clock,
@@ -282,6 +283,7 @@ async function startNotifications(
     visitDeadLetters: visitDeadLetters(byHand),
     listRetriedMail: notifier.listRetriedMail,
     countPutBackMail: notifier.countPutBackMail,
+    demoInbox: notifier.demoInbox,
   }
   const forServer = {
     sink: notifier.sink,

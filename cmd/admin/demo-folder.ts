@@ -15,6 +15,7 @@ import {
   rmdirSync,
   rmSync,
   symlinkSync,
+  writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
 
@@ -24,11 +25,26 @@ const usualFolder = './data'
 const demoToken = join(demoFolder, 'operator.token')
 const lentToken = join(usualFolder, 'operator.token')
 const linkTarget = join('..', demoToken)
+const markIn = (folder: string): string => join(folder, 'demo.txt')
 
 /** The settings of `start --demo`. `named` is the folder that the user gave, which may hold real sales. */
 export function planDemo(named: string | undefined): { readonly dataDir: string; readonly demo?: true } {
   if (named === undefined) return { dataDir: demoFolder, demo: true }
-  return { dataDir: named, ...(!existsSync(join(named, 'state')) && { demo: true }) }
+  const isOwn = !existsSync(join(named, 'state')) || existsSync(markIn(named))
+  return { dataDir: named, ...(isOwn && { demo: true }) }
+}
+
+/** Records that only the demo has used this folder, so that its next start is a demo too. */
+export function markAsDemo(folder: string): void {
+  writeFileSync(
+    markIn(folder),
+    'Only the demo has used this folder. A start without --demo removes this file.\n',
+  )
+}
+
+/** Call it before any start without `--demo`, because real sales may follow. */
+export function removeDemoMark(folder = usualFolder): void {
+  if (existsSync(markIn(folder))) rmSync(markIn(folder))
 }
 
 /**

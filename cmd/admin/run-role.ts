@@ -16,7 +16,7 @@ import { listLanAddresses } from '../../lib/runtime/lan-addresses.ts'
 import { createMetrics } from '../../lib/runtime/metrics.ts'
 import type { StartProgress } from '../../state-cluster/index.ts'
 import { listOtherVariables, type RoleName, roles } from '../roles.ts'
-import { lendToken, planDemo, takeTokenBack } from './demo-folder.ts'
+import { lendToken, markAsDemo, planDemo, removeDemoMark, takeTokenBack } from './demo-folder.ts'
 import { planLocalNetwork } from './local-network.ts'
 import { openBrowser } from './open-browser.ts'
 import type { Shell } from './shell.ts'
@@ -39,7 +39,7 @@ export async function runRole(
   const known = await listOtherVariables(role, io.env)
   const namedFolder =
     (overrides['dataDir'] as string | undefined) ?? (io.env['MARTILLO_DATA_DIR'] || undefined)
-  const ofDemo = hasDemo ? planDemo(namedFolder) : {}
+  const ofDemo = hasDemo ? planDemo(namedFolder) : undefined
   const lendsToken = hasDemo && namedFolder === undefined
   const { domain, lan } = name === 'start' ? planAddress(overrides, flags, io) : {}
   const start = (more = {}) =>
@@ -64,9 +64,11 @@ export async function runRole(
   // A demo that was killed has left its token behind.
   if (name === 'start' && (lendsToken || resolve(namedFolder ?? 'data') === resolve('data'))) takeTokenBack()
   if (lendsToken) lendToken()
+  if (!hasDemo) removeDemoMark(namedFolder)
   const addsOrders = hasDemo && overrides['afterSale'] === undefined && !io.env['MARTILLO_AFTER_SALE']
   const running = addsOrders ? await startWithOrders(start, io) : await start()
   if (lendsToken) lendToken()
+  if (ofDemo?.demo) markAsDemo(ofDemo.dataDir)
   shell.serving()
   const listening = {
     ...running.facts,
@@ -115,9 +117,10 @@ async function startWithOrders(start: (more?: object) => Promise<RunningRole>, i
 }
 
 /** Runs the demo. If the demo fails, the server keeps running. */
-async function demoIn({ dataDir, url }: RoleFacts, isJson: boolean, io: Io): Promise<void> {
+async function demoIn({ dataDir, demo, url }: RoleFacts, isJson: boolean, io: Io): Promise<void> {
   try {
-    await playDemo({ url: String(url), data: String(dataDir), ...(isJson && { json: true }) }, io)
+    const target = { url: String(url), data: String(dataDir), ...(isJson && { json: true as const }) }
+    await playDemo({ ...target, hasTourLink: demo === true }, io)
   } catch (error) {
     io.stderr.write(
       `martillo: the demo has ended: ${error instanceof Error ? error.message : String(error)}\n`,

@@ -21,8 +21,14 @@ test('AFTER31 the banner says which steps of an order are simulated', () => {
   expect(formatBanner(facts)).not.toContain('Orders')
 })
 
-test('the demo suggests an auction in its own currency', () => {
-  const facts = { url: 'http://127.0.0.1:8080', dataDir: './data' }
-  expect(formatBanner({ ...facts, demo: true })).toContain('--opening 10 --currency EUR\n')
-  expect(formatBanner(facts)).not.toContain('--currency')
+test('a demo shows only the link to its tour, and the command for a new one', () => {
+  const facts = { url: 'http://127.0.0.1:8080', dataDir: './demo-data', demo: true }
+  const signIn = 'http://127.0.0.1:8080/#/sign-in/code'
+  const command = `${nameCommand()} sign-in --data ./demo-data\n`
+  expect(formatBanner(facts)).toContain(command)
+
+  const banner = formatBanner({ ...facts, signIn })
+  expect(banner).toContain(`organiser:\n  ${signIn}\n`)
+  expect(banner).toContain(command)
+  expect(banner).not.toContain('auction create')
 })

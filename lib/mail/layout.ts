@@ -113,11 +113,16 @@ function formatLogo({ logo, logoAddress = '' }: MailLook, baseUrl = ''): string 
   return url.startsWith('http') ? `<img src="${escapeHtml(url)}" height="48" ${style}>` : ''
 }
 
+/** The body of a message, with its greeting. */
+export function listBlocks({ blocks, language, name }: MailDraft): readonly MailBlock[] {
+  return name ? [words[language].greeting(isolate(name)), ...blocks] : blocks
+}
+
 export function layOutMail(draft: MailDraft, look: MailLook = {}): MailContent {
   const { language, subject, heading = subject, unsubscribeUrl } = draft
-  const { greeting, unsubscribe } = words[language]
+  const { unsubscribe } = words[language]
   const organisation = isolate(draft.organisation || 'Martillo')
-  const blocks = draft.name ? [greeting(isolate(draft.name)), ...draft.blocks] : draft.blocks
+  const blocks = listBlocks(draft)
   const text = [
     ...blocks.map(formatText),
     `-- \n${organisation}${unsubscribeUrl === undefined ? '' : `\n${unsubscribe}: ${unsubscribeUrl}`}\n`,

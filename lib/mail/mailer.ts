@@ -90,6 +90,8 @@ interface MailerParts {
   /** If it rejects, the message is sent without logo and colour. */
   readonly readLook?: () => Promise<MailLook | undefined>
   readonly drill?: Drill | undefined
+  /** A message for which `keep` returns true is not sent. */
+  readonly inbox?: { keep(mail: Mail): boolean } | undefined
 }
 
 const interrupted = (): MailError => new MailError('Sending was interrupted.', true)
@@ -198,8 +200,9 @@ export function createMailer(config: MailConfig, parts: MailerParts): Mailer | u
     try {
       if (turn === undefined) throw interrupted()
       const mail = await write()
-      if (mail !== undefined) await transmit(mail, attempt, turn.isExtra)
-      turn.release(mail === undefined ? 'skipped' : 'sent')
+      const leaves = mail !== undefined && parts.inbox?.keep(mail) !== true
+      if (leaves) await transmit(mail, attempt, turn.isExtra)
+      turn.release(leaves ? 'sent' : 'skipped')
     } catch (error) {
       turn?.release(error instanceof MailError ? error : 'skipped')
       throw error

@@ -7,6 +7,7 @@ import { lotOfId } from '../sales/lots.ts'
 import { saleBreakMs } from '../sales/sale-kinds.ts'
 import { email, language } from '../values/contact-fields.ts'
 import { instantMs, saleId, subjectId } from '../values/fields.ts'
+import { demoMail } from './demo-mail.ts'
 import { isAlwaysSent, type MailKind, mailKinds } from './mail-kinds.ts'
 
 /** The `kind` of a failure to mail a sign-in code. It is no dead letter: the person requests a new code instead. */
@@ -93,6 +94,12 @@ export const mailStatus = z.strictObject({
       }),
     )
     .describe('The latest 100, newest first. Those that were given up are left out while `retry` is running'),
+  inbox: z
+    .array(demoMail)
+    .exactOptional()
+    .describe(
+      'Only on a demo: the latest 20 messages to each address at demo.invalid, newest first. They are never sent, and may contain sign-in links',
+    ),
 })
 export type MailStatus = z.infer<typeof mailStatus>
 

@@ -68,6 +68,7 @@ const rules: readonly Rule[] = [
     examples: ['window.setInterval(reload, 5_000)'],
     exceptions: {
       'The timer reads nothing': ['desk/projector-page.tsx', 'shell/release.ts', 'video/main.ts'],
+      'The tour reads its inbox as the operator, while the session may be a bidder’s': ['tour/inbox.tsx'],
       'It renews the token': ['account/renewal.ts'],
       'It has the server ask Stripe, which is a write': ['office/cards/pay-code.tsx'],
     },

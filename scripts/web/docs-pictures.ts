@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import type { SaleId, SubjectId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../../tests/support/bidder.ts'
-import { openChromium } from '../../tests/support/browser.ts'
+import { type Browser, openChromium } from '../../tests/support/browser.ts'
 import {
   removeFolder,
   root,
@@ -21,12 +21,44 @@ import {
 import { inTerminal, martilloCommand } from '../../tests/support/terminal.ts'
 
 const folder = join(root, 'docs/pictures')
+
+/** The tour exists only on a demo, whose strip the other pictures should not have. So it gets a server of its own. */
+async function takeTour(browser: Browser): Promise<void> {
+  const dataDir = temporaryFolder()
+  const house = await startHouse({ dataDir, args: ['--demo'], env: { MARTILLO_AFTER_SALE: 'false' } })
+  try {
+    const http = houseHttp(house.url, house.operatorToken())
+    await until(
+      'several lots have bids',
+      async () =>
+        (await http.auctions({ status: 'open' })).auctions.filter(({ bidCount }) => bidCount > 0).length > 8,
+      180_000,
+    )
+
+    const page = await browser.newPage({ viewport: { width: 1280, height: 900 }, reducedMotion: 'reduce' })
+    await page.goto(`${house.url}/#/sign-in/${house.operatorToken()}`)
+    await page.getByRole('button', { name: 'Bidder', exact: true }).click()
+    await page.getByRole('button', { name: 'Bidder', pressed: true }).waitFor()
+    await page.getByText('€').nth(4).waitFor()
+    await page.locator('.toast').waitFor({ state: 'detached' })
+    await page.waitForTimeout(1_500)
+    await page.screenshot({ path: join(folder, 'tour.png') })
+    console.log(join(folder, 'tour.png'))
+    await page.close()
+  } finally {
+    await house.stop()
+    removeFolder(dataDir)
+  }
+}
+
 const dataDir = temporaryFolder()
 const house = await startHouse({ dataDir })
 const place = ['--url', house.url, '--data', dataDir]
 const demo = spawnMartillo(['demo', '--every', '20s', ...place])
 const browser = await openChromium()
 try {
+  await takeTour(browser)
+
   const http = houseHttp(house.url, house.operatorToken())
   await until(
     'several lots have bids',

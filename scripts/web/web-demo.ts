@@ -6,6 +6,7 @@
  */
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { isTourSale } from '../../protocol/sales/demo.ts'
 import { screens } from '../../tests/browser/views.ts'
 import { houseHttp } from '../../tests/support/bidder.ts'
 import { until } from '../../tests/support/processes.ts'
@@ -29,7 +30,8 @@ await onStage({ house: ['--demo'] }, async (house, browser, startMs) => {
     }
   }
 
-  const findLiveSale = async () => (await http.sales()).sales.find(({ mode }) => mode === 'live')
+  const findLiveSale = async () =>
+    (await http.sales()).sales.find((sale) => sale.mode === 'live' && !isTourSale(sale))
   await until('the live sale has its lots', async () => (await findLiveSale())?.lots === 10)
   await page.goto(`${house.url}/#/sign-in/${(await http.createSignInCode()).code}`)
   await page.locator('a[href^="#/manage/"]').first().waitFor()

@@ -33,6 +33,7 @@ import { checkRemovals, type EraseStep, Erasure } from './erasure.ts'
 import { Gate } from './gate.ts'
 import { deadLettersIn, hasQueue, type QueueConfig } from './homes.ts'
 import { MailChannel, type RetriedMail } from './mail/channel.ts'
+import { DemoInbox } from './mail/demo-inbox.ts'
 import { isPush, pushKeyOf, withPush } from './push.ts'
 import { QueueError } from './queue.ts'
 import type { BuyerSource } from './recipients.ts'
@@ -85,6 +86,8 @@ export interface NotifierParts {
   readonly traces?: Traces
   /** In drill mode, the queue is left alone and no mail is sent. */
   readonly drill?: Drill
+  /** A demo keeps the mail to its invented addresses, also without a mail server. */
+  readonly isDemo?: boolean
   /** Present on a member, whose records the other members keep too. */
   readonly peers?: {
     /** Resolves when a majority has this line of the dead-letter file. */
@@ -109,6 +112,8 @@ export interface RunningNotifier {
   eraseRemoved(): Promise<void>
   /** A server in the same process sends through this too, so that both share its connections and its quota. */
   readonly mailer: Mailer | undefined
+  /** Present on a demo. */
+  readonly demoInbox: Pick<DemoInbox, 'list'> | undefined
   /** Turns mail on or off, or changes its server. Read `mailer` again afterwards. */
   changeMail(config: MailConfig): Promise<void>
   changeTexts(config: TextConfig): void
@@ -162,10 +167,12 @@ export async function startNotifier(parts: NotifierParts): Promise<RunningNotifi
     megabytesMax: config.webhookAttemptsMb,
     share: parts.peers?.shareAttempt,
   })
-  const mailerParts = { ...parts, readLook: async () => await parts.buyers?.()?.mail?.readLook() }
+  const inbox = parts.isDemo ? new DemoInbox(parts.clock) : undefined
+  const mailerParts = { ...parts, inbox, readLook: async () => await parts.buyers?.()?.mail?.readLook() }
   let mailer = createMailer(config, mailerParts)
   const mail = new MailChannel({
     ...parts,
+    inbox,
     get mailer() {
       return mailer
     },
@@ -186,6 +193,7 @@ export async function startNotifier(parts: NotifierParts): Promise<RunningNotifi
     get mailer() {
       return mailer
     },
+    demoInbox: inbox,
     async changeMail(changed) {
       if (mailer?.changeServer(changed) === true) return
       const previous = mailer

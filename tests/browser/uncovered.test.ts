@@ -103,7 +103,7 @@ describe.runIf(here).each([
     await page.evaluate(`location.hash = '#/${address}'`)
     await page.locator('main h1').first().waitFor({ state: 'attached' })
     await page.locator('main .page-waiting').first().waitFor({ state: 'detached' })
-    await waitForText(page, 'nothing here is really sold')
+    await findButton(page, 'Auctioneer').waitFor()
     await keepScreenshot(page, `uncovered/${device}-${name}`)
     for (const place of ['center', 'start'] as const)
       await expect

@@ -3,6 +3,8 @@ import { spawn } from 'node:child_process'
 import { chmodSync, existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import type { SubjectId } from '../../protocol/ids.ts'
+import { isTourSale, tourBidder } from '../../protocol/sales/demo.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { builtMain, collect, freePort, removeFolder, temporaryFolder, until } from '../support/processes.ts'
 
@@ -69,5 +71,13 @@ test('AFTER38 the demo and a real deployment do not meet, in either order', asyn
   await expect(houseHttp(url, token).account('demo')).rejects.toMatchObject({
     problem: { code: 'account_not_found' },
   })
-  expect((await stop()).stderr).toContain('is not a demo')
+
+  // The tour's bidder and its sale exist only on a demo.
+  expect((await visitor.sales()).sales.filter(isTourSale)).toEqual([])
+  await expect(houseHttp(url, realToken).buyer(tourBidder.id as SubjectId)).rejects.toMatchObject({
+    problem: { status: 404 },
+  })
+  const { stderr, stdout } = await stop()
+  expect(stderr).toContain('is not a demo')
+  expect(stdout).toMatch(/#\/sale\/.*#\/book\/demo:silver/s)
 })

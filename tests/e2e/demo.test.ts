@@ -3,6 +3,7 @@ import { afterAll, expect, test } from 'vitest'
 import { getProgress } from '../../clients/core/billing/index.ts'
 import { acceptConditions } from '../../clients/core/live-sales.ts'
 import { detailsOf } from '../../protocol/auctions/lot-details.ts'
+import { isTourSale } from '../../protocol/sales/demo.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { isLongRun } from '../support/long-run.ts'
 import {
@@ -81,7 +82,7 @@ test.runIf(isLongRun)('a demo holds a sale of each kind, lets a newcomer win, an
   expect(JSON.parse(stdout.split('\n')[0] ?? '')).toMatchObject({ event: 'sale', lots: 3 })
 })
 
-test('a house that starts with a demo ends with it, and goes on with its live sale at its next start', async () => {
+test('TOUR5 a house that starts with a demo ends with it, and goes on with both live sales at its next start', async () => {
   const folder = temporaryFolder()
   const port = String(await freePort())
   const http = houseHttp(`http://127.0.0.1:${port}`)
@@ -91,14 +92,25 @@ test('a house that starts with a demo ends with it, and goes on with its live sa
     const isHeld = async (): Promise<boolean> => {
       const { sales } = await http.sales()
       const { lots } = await http.lots(sales.findLast(({ mode }) => mode === 'silent')?.id as never)
-      return sales.length === 2 * start + 1 && lots.some(({ bidCount }) => bidCount > 0)
+      return sales.length === 2 * start + 2 && lots.some(({ bidCount }) => bidCount > 0)
     }
     await until('somebody bids in its own sale', () => isHeld().catch(() => false), 120_000)
+    expect(await http.signInMethods()).toMatchObject({ demo: true })
+    const tourSale = (await http.sales()).sales.find(isTourSale) ?? expect.unreachable()
+    const { lots } = await http.lots(tourSale.id)
+    expect(new Set(lots.map(({ status }) => status))).toEqual(new Set(['scheduled']))
+
     child.kill('SIGINT')
-    expect(await exit).toMatchObject({
-      code: 0,
-      stdout: expect.stringMatching(/#\/book\/demo:silver.*after-sale/s),
-    })
+    const { code, stdout } = await exit
+    expect([code, stdout]).toEqual([0, expect.stringContaining('Take the tour')])
+    expect(stdout).not.toContain('#/sale/')
   }
+
+  // Real sales may follow a start without the demo.
+  await (await startHouse({ dataDir: folder })).stop()
+  const later = await startHouse({ dataDir: folder, args: ['--demo'], env: { MARTILLO_AFTER_SALE: 'false' } })
+  const site = await houseHttp(later.url).signInMethods()
+  await later.stop()
+  expect(site).not.toHaveProperty('demo')
   removeFolder(folder)
 })

@@ -258,8 +258,8 @@ export class Journey {
     return findSignInLink() as string
   }
 
-  async killServer(): Promise<void> {
-    this.#server?.child.kill('SIGKILL')
+  async killServer(signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
+    this.#server?.child.kill(signal)
     await this.#server?.exit
   }
 

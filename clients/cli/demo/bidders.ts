@@ -10,7 +10,7 @@ import type { Random } from '../../../lib/runtime/random.ts'
 import { isBiddingOpen } from '../../../protocol/auctions/advance-bids.ts'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
-import { demoSellerId } from '../../../protocol/sales/demo.ts'
+import { demoSellerId, tourBidder } from '../../../protocol/sales/demo.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { findTraits, hasAuctioneer } from '../../../protocol/sales/sale-kinds.ts'
 import { donate, getGiving } from '../../core/billing/giving.ts'
@@ -35,15 +35,25 @@ export interface Demo {
 /** Whether a bidder's id is a real person's. A bid from the room may have none. */
 export const isPerson = (bidderId: string | undefined): boolean => bidderId?.startsWith(prefix) === false
 
+export const takePaddle = (bidder: HouseHttp, sale: SaleBody): Promise<{ readonly paddle: number }> =>
+  sale.conditions === undefined
+    ? bidder.enterSale(sale.id)
+    : acceptConditions(bidder, sale.id, sale.conditionsVersion)
+
+/** The simulated bidder who outbids the tour's bidder. */
+export const rivalId = prefix + names[0].toLowerCase()
+
+/** Nobody outbids a person this close to a timed lot's close. By default, it is the last minute. */
+export const isClosing = (lot: AuctionView, { everyMs }: Demo): boolean =>
+  lot.closesAt - Date.now() < 2 * everyMs
+
 /** Registers the simulated bidders and gives them paddles. */
 export async function seatBidders({ as }: Demo, sale: SaleBody) {
   const room: { readonly http: HouseHttp; readonly paddle: number }[] = []
   for (const name of names) {
     const http = await as(prefix + name.toLowerCase(), ['bidder'])
     await refusable(http.registerBuyer({ name }))
-    const { paddle } = await (sale.conditions === undefined
-      ? http.enterSale(sale.id)
-      : acceptConditions(http, sale.id, sale.conditionsVersion))
+    const { paddle } = await takePaddle(http, sale)
     room.push({ http, paddle })
   }
   return room
@@ -86,9 +96,12 @@ export async function bidInSale(demo: Demo, sale: SaleBody): Promise<void> {
     // Advance bids stop early, so that the room has something left to bid for.
     const isAdvance = lot.status === 'scheduled'
     if (lot.askingBid > (worth.get(lot.id) ?? 0) * (isAdvance ? 0.7 : 1)) return
-    if (isPerson((await refusable(readDesk(seller, lot.id)))?.current?.bidderId)) {
+    const leaderId = (await refusable(readDesk(seller, lot.id)))?.current?.bidderId
+    if (isPerson(leaderId)) {
       worth.set(lot.id, 0)
-      if (!hasAuctioneer(sale) && lot.closesAt - Date.now() < 2 * everyMs) return
+      if (!hasAuctioneer(sale) && isClosing(lot, demo)) return
+      // At a gala, the tour has its own rival.
+      if (leaderId === tourBidder.id && findTraits(sale).isFundraiser) return
     }
     // Only the asking bid, because a higher maximum would outbid a person again and again.
     await refusable(

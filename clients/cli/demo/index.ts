@@ -2,6 +2,7 @@
  * `martillo demo`: fills a server with simulated activity.
  *
  *     a timed sale, a silent auction and a live sale ─► eight bidders ─► when one ends, the next of its kind
+ *     in a demo deployment, the tour: its bidder, a rival, and a fourth sale that waits for its auctioneer
  *     a market of silver ─► two traders, and in a demo deployment an account for each visitor
  *
  * The demo is an ordinary client with its own tokens, and runs until Ctrl-C. The data that it creates stays
@@ -12,7 +13,7 @@ import { Random } from '../../../lib/runtime/random.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { demoCurrency, isOfAnyDemo } from '../../../protocol/sales/demo.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
-import { isCalledKind, type SaleKind } from '../../../protocol/sales/sale-kinds.ts'
+import type { SaleKind } from '../../../protocol/sales/sale-kinds.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import { usageFailure } from '../failure.ts'
 import { type Io, note, printJson, printLine } from '../io.ts'
@@ -22,12 +23,18 @@ import { callLots } from './auctioneer.ts'
 import { bidInSale, type Demo } from './bidders.ts'
 import { printOtherLinks } from './links.ts'
 import { fundVisitors, openMarket, trade } from './market.ts'
-import { openSale, saleKinds } from './sales.ts'
+import { type DemoSale, openSale, saleKinds } from './sales.ts'
 import { things } from './things.ts'
+import { outbidSam, registerSam, seatSam } from './tour.ts'
 
 interface DemoOptions extends TargetOptions {
   readonly lots: string
   readonly every: string
+}
+
+interface PlayOptions extends TargetOptions, Partial<Pick<DemoOptions, 'every' | 'lots'>> {
+  /** The server's greeting has the link to the tour, which leads to everything else. */
+  readonly hasTourLink?: boolean
 }
 
 const lotsDefault = '20'
@@ -77,7 +84,7 @@ async function warnOfRealHouse(operator: HouseHttp, url: string, io: Io): Promis
  * Runs sales until `io.signal` is aborted. Rejects if the server refuses a sale or stays
  * unreachable.
  */
-export async function playDemo(options: TargetOptions & Partial<DemoOptions>, io: Io): Promise<void> {
+export async function playDemo(options: PlayOptions, io: Io): Promise<void> {
   const lotCount = readInteger('--lots', options.lots ?? lotsDefault, 1, things.length)
   const everyMs = readDuration(options.every ?? everyDefault)
   if (everyMs < 1_000 || everyMs > everyMsMax)
@@ -102,30 +109,38 @@ export async function playDemo(options: TargetOptions & Partial<DemoOptions>, io
       return houseFor((await operator.issueToken(wanted)).token)
     },
   }
-  async function open(kind: SaleKind): Promise<SaleBody> {
+  const printsLinks = !target.isJson && options.hasTourLink !== true
+  async function open(kind: DemoSale): Promise<SaleBody> {
     const sale = await openSale(demo, kind, lotCount)
+    if (isDemoHouse) await seatSam(demo, sale)
+    if (kind === 'tour') return sale
+
     const url = `${target.url}/#/sale/${sale.id}`
     if (target.isJson) printJson(io, { event: 'sale', saleId: sale.id, kind, lots: sale.lots, url })
-    else printLine(io, `${hints[kind]}\n  ${url}`)
+    if (printsLinks) printLine(io, `${hints[kind]}\n  ${url}`)
     return sale
   }
-  async function holdSales(kind: SaleKind, first: SaleBody): Promise<void> {
+  async function holdSales(kind: DemoSale, first: SaleBody): Promise<void> {
     for (let sale = first; ; sale = await open(kind)) {
-      await Promise.all([bidInSale(demo, sale), isCalledKind(kind) && callLots(demo, sale)])
+      await Promise.all([bidInSale(demo, sale), kind === 'live' && callLots(demo, sale)])
       if (demo.signal.aborted) return
     }
   }
   try {
     if (isDemoHouse && settings.organisationName === undefined)
       await operator.configureHouse({ organisationName: 'Harbour Auctions (demo)', currency: demoCurrency })
+    if (isDemoHouse) await registerSam(operator)
     await openMarket(operator, String(seed))
-    const opened: (readonly [SaleKind, SaleBody])[] = []
-    for (const kind of saleKinds) opened.push([kind, await open(kind)])
+
+    const kinds: readonly DemoSale[] = isDemoHouse ? [...saleKinds, 'tour'] : saleKinds
+    const opened: (readonly [DemoSale, SaleBody])[] = []
+    for (const kind of kinds) opened.push([kind, await open(kind)])
     await Promise.all([
       ...opened.map(([kind, sale]) => holdSales(kind, sale)),
       trade(demo),
       isDemoHouse && fundVisitors(operator, demo.signal),
-      !target.isJson && printOtherLinks(operator, { url: target.url, isDemoHouse }, io, demo.signal),
+      isDemoHouse && outbidSam(demo),
+      printsLinks && printOtherLinks(operator, { url: target.url, isDemoHouse }, io, demo.signal),
     ])
   } finally {
     // If one simulated client fails, stop the others too.

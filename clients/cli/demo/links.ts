@@ -1,9 +1,9 @@
 /** Leads from the demo's text to the parts of the product that its sales do not show. */
 import { sleep, systemClock } from '../../../lib/runtime/clock.ts'
+import { demoBookId } from '../../../protocol/sales/demo.ts'
 import { type HouseHttp, ProblemError } from '../../core/index.ts'
 import { type Io, printLine } from '../io.ts'
 import { refusable } from './bidders.ts'
-import { bookId } from './market.ts'
 
 const pollMs = 2_000
 
@@ -15,7 +15,10 @@ export async function printOtherLinks(
   signal: AbortSignal,
 ): Promise<void> {
   const invitation = isDemoHouse ? '. Register, and trade with play money' : ''
-  printLine(io, `Two traders buy and sell silver in an order book${invitation}:\n  ${url}/#/book/${bookId}`)
+  printLine(
+    io,
+    `Two traders buy and sell silver in an order book${invitation}:\n  ${url}/#/book/${demoBookId}`,
+  )
   printLine(
     io,
     `Sign in to the office, and download a report of today's sales or trades:\n  ${url}/#/reports`,

@@ -5,12 +5,12 @@
  */
 import { sleep, systemClock } from '../../../lib/runtime/clock.ts'
 import { iteratePages } from '../../../lib/runtime/read-pages.ts'
+import { demoBookId } from '../../../protocol/sales/demo.ts'
 import { apiOf } from '../../core/api/index.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import { type Demo, isPerson, refusable } from './bidders.ts'
 
 const marketId = 'demo'
-export const bookId = 'demo:silver'
 const traders = ['demo-ines', 'demo-jonas'] as const
 const tick = 5
 const pauseMsMax = 1_500
@@ -40,9 +40,9 @@ async function openAccount(
 export async function openMarket(operator: HouseHttp, runId: string): Promise<void> {
   const api = apiOf(operator)
   await refusable(api.createMarket({ body: { id: marketId, feesTo: 'house' } }))
-  await refusable(api.createBook({ body: { id: bookId, base: 'SILVER', quote: 'EUR', tick } }))
+  await refusable(api.createBook({ body: { id: demoBookId, base: 'SILVER', quote: 'EUR', tick } }))
   for (const subject of traders) await openAccount(operator, subject, traderFunds, `${runId}-${subject}`)
-  await refusable(api.changePhase({ id: bookId, body: { phase: 'continuous' } }))
+  await refusable(api.changePhase({ id: demoBookId, body: { phase: 'continuous' } }))
 }
 
 /** Gives everybody who registers an account with play money, once. Call it only for a deployment that is a demo. */
@@ -75,7 +75,7 @@ export async function trade({ as, random, signal }: Demo): Promise<void> {
     await refusable(
       apiOf(random.pick(room)).placeOrder({
         body: {
-          bookId,
+          bookId: demoBookId,
           number,
           side: isBuyer ? 'buy' : 'sell',
           price: isBuyer ? middle - away : middle + away,

@@ -1,7 +1,7 @@
-/** Creates the demo's three kinds of sale. */
+/** Creates the demo's three kinds of sale, and the sale that the tour's auctioneer calls. */
 
 import type { HttpRequestOf } from '../../../protocol/http/http-bodies.ts'
-import { demoCurrency, demoSellerId, looksLikeDemo } from '../../../protocol/sales/demo.ts'
+import { demoCurrency, demoSellerId, isTourSale, looksLikeDemo } from '../../../protocol/sales/demo.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import {
   findKindTraits,
@@ -20,6 +20,10 @@ import { type Thing, things } from './things.ts'
 
 export const saleKinds: readonly SaleKind[] = ['timed', 'silent', 'live']
 
+/** The sale `tour` is a live one without a simulated auctioneer. */
+export type DemoSale = SaleKind | 'tour'
+
+const tourSaleAheadMs = 19 * 86_400_000
 /** The first timed lot closes after this many intervals. */
 const firstTurn = 6
 const liveLotCount = 10
@@ -31,7 +35,7 @@ const charges = {
   feePerLot: 0,
 }
 
-const terms: Readonly<Record<SaleKind, HttpRequestOf<'createSale'>>> = {
+const terms: Readonly<Record<DemoSale, HttpRequestOf<'createSale'>>> = {
   timed: {
     title: 'An evening of good old things',
     place: 'Online',
@@ -54,6 +58,13 @@ const terms: Readonly<Record<SaleKind, HttpRequestOf<'createSale'>>> = {
       'A simulated auctioneer calls one lot at a time. Try it: leave a bid on a later lot, or bid against the room.',
     charges,
   },
+  tour: {
+    title: 'The collection of a sea captain',
+    place: 'Lima, Great Room',
+    description:
+      'Ten antiques from one house. Leave a bid in advance, or be the auctioneer and call the lots yourself.',
+    charges,
+  },
 }
 
 const imageOf = (name: string, width = 400) => ({ url: `/pictures/demo/${name}.svg`, width, height: 300 })
@@ -64,10 +75,11 @@ interface Stock {
   readonly openingShare: number
 }
 
-const stocks: Readonly<Record<SaleKind, Stock>> = {
+const stocks: Readonly<Record<DemoSale, Stock>> = {
   timed: { things: things.toReversed(), openingShare: 1 / 4 },
   silent: { things: prizes, openingShare: 1 / 4 },
   live: { things: things.slice(0, liveLotCount), openingShare: 1 / 2 },
+  tour: { things: things.slice(liveLotCount, 2 * liveLotCount), openingShare: 1 / 2 },
 }
 
 /**
@@ -87,29 +99,35 @@ function setPace(kind: SaleKind, everyMs: number) {
   }
 }
 
+/** On the hour, as a real sale would be. */
+const findTourDate = (): number => new Date(Date.now() + tourSaleAheadMs).setUTCMinutes(0, 0, 0)
+
 /** A live sale from an earlier run would wait for its auctioneer for ever, so the demo goes on with it. */
-async function findUnfinished(seller: HouseHttp): Promise<SaleBody | undefined> {
+async function findUnfinished(seller: HouseHttp, isForTour: boolean): Promise<SaleBody | undefined> {
   const { sales } = await apiOf(seller).listSales({ query: { limit: 1_000 } })
   const own = sales.filter(({ coverPicture, sellerId }) =>
     looksLikeDemo({ sellerId, coverUrl: coverPicture?.url }),
   )
-  for (const sale of own.filter(hasAuctioneer).slice(-1))
-    if (!(await seller.lots(sale.id)).lots.every(isEnded)) return sale
+  const candidates = own.filter((sale) => hasAuctioneer(sale) && isTourSale(sale) === isForTour)
+  for (const sale of candidates.slice(-1)) if (!(await seller.lots(sale.id)).lots.every(isEnded)) return sale
   return undefined
 }
 
-export async function openSale({ as, everyMs }: Demo, kind: SaleKind, lotCount: number): Promise<SaleBody> {
+export async function openSale({ as, everyMs }: Demo, name: DemoSale, lotCount: number): Promise<SaleBody> {
+  const isForTour = name === 'tour'
+  const kind = isForTour ? 'live' : name
   const seller = await as(demoSellerId, ['operator', 'seller'])
-  const unfinished = isCalledKind(kind) ? await findUnfinished(seller) : undefined
+  const unfinished = isCalledKind(kind) ? await findUnfinished(seller, isForTour) : undefined
   if (unfinished !== undefined) return unfinished
 
   const { isFundraiser } = findKindTraits(kind)
-  const stock = stocks[kind]
+  const stock = stocks[name]
   const { id } = await seller.createSale({
     ...findSaleDefaults(kind, { isAuctionHouse: !isFundraiser }),
-    ...terms[kind],
+    ...terms[name],
     ...setPace(kind, everyMs),
-    coverPicture: imageOf(`cover-${kind}`, 820),
+    ...(isForTour && { opensAt: findTourDate() }),
+    coverPicture: isForTour ? imageOf('ship-1') : imageOf(`cover-${kind}`, 820),
     currency: demoCurrency,
   })
   for (const [at, { description, high, low, picture, tags, title }] of stock.things

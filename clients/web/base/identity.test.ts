@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { identityOf, identityStore } from './identity.ts'
+import { type IdentityStore, identityOf, identityStore } from './identity.ts'
 
 function tokenOf(claims: unknown): string {
   const part = (value: unknown) => Buffer.from(JSON.stringify(value)).toString('base64url')
@@ -69,5 +69,37 @@ describe('who is signed in', () => {
     store.write(token)
     store.clear()
     expect(store.read()).toBeUndefined()
+  })
+})
+
+describe('the token that a tour keeps', () => {
+  const sam = tokenOf({ sub: 'tour-sam', roles: ['bidder'] })
+  const operatorToken = tokenOf({ sub: 'operator', roles: ['operator'] })
+
+  function beSam() {
+    const storage = memory()
+    const store = identityStore(storage)
+    store.write(sam)
+    store.keepOperator(operatorToken)
+    return { store, isStored: () => [...storage.items.values()].join().includes(operatorToken) }
+  }
+
+  it('TOUR2 outlasts a renewal of the bidder’s own token', () => {
+    const { store } = beSam()
+    store.write(tokenOf({ sub: 'tour-sam', roles: ['bidder'], iat: 5 }))
+    expect(store.read()?.operatorToken).toBe(operatorToken)
+  })
+
+  it.each<[string, (store: IdentityStore) => unknown]>([
+    ['another sign-in', (store) => store.write(token)],
+    ['the end of the session', (store) => store.clear()],
+    ['the end of the tour', (store) => store.keepOperator(undefined)],
+  ])('TOUR2 is deleted by %s, and does not return with the bidder', (_, end) => {
+    const { isStored, store } = beSam()
+    expect(isStored()).toBe(true)
+    end(store)
+    expect(isStored()).toBe(false)
+    store.write(sam)
+    expect(isStored()).toBe(false)
   })
 })

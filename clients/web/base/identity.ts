@@ -20,11 +20,19 @@ export interface Identity {
   readonly saleId?: string
   /** The display name given at registration. */
   readonly name?: string
+  /**
+   * The token of the operator who is acting as the bidder of a demo's tour. It is stored with this identity, so a sign-out,
+   * a refusal and any other sign-in delete it too.
+   */
+  readonly operatorToken?: string
 }
 
 export interface IdentityStore {
   read(): Identity | undefined
+  /** A new token for the same person leaves `operatorToken` as it is. */
   write(token: string, name?: string): Identity | undefined
+  /** Sets or deletes the `operatorToken` of the stored identity. */
+  keepOperator(token: string | undefined): void
   clear(): void
 }
 
@@ -83,32 +91,41 @@ export function identityStore(
 ): IdentityStore {
   const [, path = ''] = /^https?:\/\/[^/]+\/(.+)$/i.exec(houseUrl) ?? []
   const storageKey = path === '' ? storageKeyAtRoot : `${storageKeyAtRoot}:/${path}`
+
+  function read(): Identity | undefined {
+    const text = storage.getItem(storageKey)
+    if (text === null) return undefined
+    const identity = parseStored(text)
+    if (identity === undefined) storage.removeItem(storageKey)
+    return identity
+  }
+
+  function save({ name, token }: Identity, operatorToken: string | undefined): void {
+    storage.setItem(storageKey, JSON.stringify({ token, name, operatorToken }))
+  }
+
   return {
-    read() {
-      const text = storage.getItem(storageKey)
-      if (text === null) return undefined
-      const kept = keptOf(text)
-      const identity = kept && identityOf(kept.token, kept.name)
-      if (identity === undefined) storage.removeItem(storageKey)
+    read,
+    write(token, name) {
+      const before = read()
+      const identity = identityOf(token, name)
+      if (identity) save(identity, identity.id === before?.id ? before.operatorToken : undefined)
       return identity
     },
-    write(token, name) {
-      const identity = identityOf(token, name)
-      if (identity !== undefined)
-        storage.setItem(storageKey, JSON.stringify({ token: identity.token, name: identity.name }))
-      return identity
+    keepOperator(token) {
+      const identity = read()
+      if (identity) save(identity, token)
     },
     clear: () => storage.removeItem(storageKey),
   }
 }
 
-function keptOf(text: string): { token: string; name?: string } | undefined {
+/** Returns `undefined` for anything that `identityStore` has not written. */
+function parseStored(text: string): Identity | undefined {
   try {
-    const kept: unknown = JSON.parse(text)
-    if (typeof kept !== 'object' || kept === null || !('token' in kept)) return undefined
-    const { token } = kept
-    const name = 'name' in kept && typeof kept.name === 'string' ? { name: kept.name } : {}
-    return typeof token === 'string' ? { token, ...name } : undefined
+    const { name, operatorToken, token } = JSON.parse(text)
+    const identity = identityOf(token, typeof name === 'string' ? name : undefined)
+    return identity && { ...identity, ...(typeof operatorToken === 'string' && { operatorToken }) }
   } catch {
     return undefined
   }

@@ -35,13 +35,14 @@ export const isDemo = signal(false)
 export const pageTitle = signal('')
 
 export function setOrganisation(site: SignInMethodsBody): void {
+  // First, so that nobody sees a demo's organisation without this flag.
+  isDemo.value = site.demo === true
   organisation.value = site.organisation
   featuresOn.value = site.featuresOn
   publicUrl.value = site.publicUrl
   takesCards.value = site.cards === true
   sendsMail.value = site.email
   sendsTexts.value = site.texts === true
-  isDemo.value = site.demo === true
 }
 
 /** Keeps these signals up to date for as long as the session lasts. */

@@ -1,6 +1,6 @@
 /**
  * Shows a sale's announcement above every page. Pages that belong to no sale, such as My bids, follow the last one visited.
- * It also marks the pages of a practice sale and of the demo.
+ * It also marks the pages of a practice sale and of the demo, and holds the strip of a demo's tour.
  */
 
 import { useSignal } from '@preact/signals'
@@ -14,9 +14,10 @@ import { isDemo } from '../base/organisation.ts'
 import type { Route } from '../base/route.ts'
 import { localStore, sessionStore } from '../base/storage.ts'
 import { t } from '../base/text.ts'
-import { AppContext } from '../base/ui/app-context.ts'
+import { AppContext, useApp } from '../base/ui/app-context.ts'
 import { useTick } from '../base/ui/countdown.tsx'
 import { useLive } from '../base/ui/use-live.ts'
+import { useModule } from '../base/ui/use-module.ts'
 import { momentInWords } from '../base/words.ts'
 import './evening.css'
 
@@ -48,6 +49,7 @@ export function showAnnouncements(app: App, route: Route, isPractice: boolean): 
   lastSession = app.session
   render(
     <AppContext.Provider value={app}>
+      <Tour route={route} />
       {saleId ? (
         <Bar
           key={saleId}
@@ -63,6 +65,13 @@ export function showAnnouncements(app: App, route: Route, isPractice: boolean): 
   )
 }
 
+function Tour({ route }: { readonly route: Route }): JSX.Element | undefined {
+  // Outside a demo, that code only deletes the token that an earlier tour has kept.
+  const hasToured = useApp().identity?.operatorToken !== undefined
+  const code = useModule(isDemo.value || hasToured, () => import('../tour/strip.tsx'))
+  return isDemo.value ? code && <code.TourStrip route={route} /> : undefined
+}
+
 /** The announcement, until its time is up. */
 export function useAnnouncement(evening: EveningBody | undefined): EveningBody['announcement'] {
   const { until = 0 } = evening?.announcement ?? {}
@@ -76,13 +85,13 @@ export function useAnnouncement(evening: EveningBody | undefined): EveningBody['
 
 interface MarkProps {
   readonly isPractice: boolean
-  /** Outside a demo deployment, only the pages of the demo's own sales have its mark. */
+  /** Outside a demo deployment, which has the tour's strip, the pages of the demo's own sales have a mark. */
   readonly isDemoSale?: boolean | undefined
 }
 
 function Mark({ isDemoSale, isPractice }: MarkProps): JSX.Element | null {
   if (isPractice) return <p class="practice-mark">{t`Practice sale: its lots are not really sold.`}</p>
-  return isDemoSale || isDemo.value ? (
+  return isDemoSale && !isDemo.value ? (
     <p class="practice-mark">{t`Demo: nothing here is really sold.`}</p>
   ) : null
 }

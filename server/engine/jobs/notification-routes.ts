@@ -4,10 +4,12 @@
  * Invariant: one visit of the dead letters runs at a time, so two clicks do not deliver a letter twice.
  * Source: docs/internals/spec.md OFFICE4, PUSH1.
  */
+
 import type { MailRefusals } from '../../../lib/mail/refusal-record.ts'
 import type { MailPause } from '../../../lib/mail/send-queue.ts'
 import type { Drill } from '../../../lib/runtime/drill.ts'
 import type { DeadLetterSettledBody, DeadLettersBody } from '../../../protocol/http/page-answers.ts'
+import type { DemoMail } from '../../../protocol/office/demo-mail.ts'
 import { jsonAnswer, problemAnswer } from '../http/answers.ts'
 import type { Handlers } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
@@ -47,6 +49,8 @@ export interface Notifications {
   listRetriedMail?(): readonly Letter[]
   /** Counts the e-mail that waits outside the mailer's queue, because that is full. */
   countPutBackMail?(): number
+  /** The mail that was kept instead of sent. Present only on a demo. */
+  readonly demoInbox?: { list(): DemoMail[] } | undefined
   /** Returns `undefined` unless another member delivers the e-mail. */
   readMailElsewhere?(): MailProgress | undefined
   visitDeadLetters(decide: (letter: Letter) => 'keep' | 'drop' | 'retry'): AsyncIterable<{

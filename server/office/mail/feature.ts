@@ -31,7 +31,12 @@ export const mail = {
   routes: [createMailHandlers, testMailHandlers, reachHandlers],
   /** `hasMailer` resolves once a mail server is configured, which can be after the start. */
   jobs: (context: Engine & { readonly hasMailer: Promise<void> }): Job[] => [
-    { start: () => void context.hasMailer.then(() => startJob(remindWatchers, context)) },
+    {
+      start() {
+        const canDeliver = context.notifications?.demoInbox ? Promise.resolve() : context.hasMailer
+        void canDeliver.then(() => startJob(remindWatchers, context))
+      },
+    },
     // Push needs no mail server.
     { start: () => startJob(queueDueMatches, context) },
   ],

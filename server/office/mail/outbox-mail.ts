@@ -17,6 +17,7 @@ import {
   mayReceiveMail,
 } from '../../../protocol/office/mail-kinds.ts'
 import { isTextedKind, wantsTexts } from '../../../protocol/office/text-kinds.ts'
+import { isDemoAddress } from '../../../protocol/sales/demo.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import {
@@ -67,9 +68,17 @@ interface Channels {
   readonly mailer: unknown
   readonly texts: { readonly isOn: boolean }
   readonly mailLinks: MailLinks
+  readonly notifications?: { readonly demoInbox?: unknown } | undefined
 }
 
-const hasChannel = ({ mailer, texts }: Channels): boolean => mailer !== undefined || texts.isOn
+const hasInbox = ({ notifications }: Channels): boolean => notifications?.demoInbox !== undefined
+
+const hasChannel = (channels: Channels): boolean =>
+  channels.mailer !== undefined || channels.texts.isOn || hasInbox(channels)
+
+/** Without a mail server, only a demo's invented addresses get mail. */
+const canMail = (channels: Channels, person: PersonView | undefined): boolean =>
+  channels.mailer !== undefined || (hasInbox(channels) && isDemoAddress(person?.email))
 
 export function createOutboxMail(channels: Channels): OutboxMail {
   return {
@@ -122,7 +131,7 @@ async function* prepareNotices(
   timeline: number,
   facts: OutboxFacts,
 ): AsyncGenerator<MailMessage> {
-  const { mailer, mailLinks, texts } = channels
+  const { mailLinks, texts } = channels
   const { auctionId: about, atMs, position, seq } = entry
   const kind = findMailKind(entry.kind)
   if (!hasChannel(channels) || kind === undefined) return
@@ -161,7 +170,7 @@ async function* prepareNotices(
       texted.add(readerId)
     }
 
-    const getsMail = mailer !== undefined && (await isMailed(context, kind, about, person))
+    const getsMail = canMail(channels, person) && (await isMailed(context, kind, about, person))
     // A text cannot carry the invoice, but it leads to the bill.
     if (billId && person && wantsTexts(person) && (!getsMail || person.bouncedAtMs !== undefined))
       yield buildTextMessage(place, completeText(mailLinks, { ...begin(personId), about: billId }, person))

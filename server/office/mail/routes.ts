@@ -101,7 +101,10 @@ export function mailHandlers(context: MailContext, retryAll: RetryAllMail) {
 
     async showMail() {
       const { mailer } = context
-      if (mailer === undefined) return jsonAnswer(200, { configured: false, failures: [] })
+      const inbox = context.notifications?.demoInbox?.list()
+      if (mailer === undefined)
+        return jsonAnswer(200, { configured: false, failures: [], ...(inbox && { inbox }) })
+
       // Read first, so that a run which ends meanwhile is not reported with a list that leaves out its failures.
       const retry = retryAll.latest && { ...retryAll.latest }
       try {
@@ -116,6 +119,7 @@ export function mailHandlers(context: MailContext, retryAll: RetryAllMail) {
           ...(quota && { quota }),
           ...(retry && { retry }),
           failures,
+          ...(inbox && { inbox }),
         } satisfies MailStatus)
       } catch (error) {
         return explainOutage(error)

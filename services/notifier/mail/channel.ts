@@ -24,6 +24,7 @@ import type { Passage } from '../gate.ts'
 import { SellerShares } from '../seller-shares.ts'
 import type { PostFailure, PostResult } from '../webhook.ts'
 import { invitesBlocked } from './blocked.ts'
+import type { DemoInbox } from './demo-inbox.ts'
 import { findNews, type News } from './news.ts'
 import { attributeToSeller } from './seller-mail.ts'
 import type { MailHistory, MailSource, MailVerdict, Organisation, Reader } from './source.ts'
@@ -49,6 +50,8 @@ interface ChannelParts {
   readonly config: { readonly pdfFonts: readonly string[] }
   /** `undefined` if no mail server is configured. */
   readonly mailer: Mailer | undefined
+  /** Present on a demo. */
+  readonly inbox?: DemoInbox | undefined
   readonly logger: Logger
   /** `undefined` while the state nodes have not been reached. */
   readonly source: () => MailSource | undefined
@@ -56,6 +59,7 @@ interface ChannelParts {
 }
 
 const fail = (failure: PostFailure, detail: string): PostResult => ({ ok: false, failure, detail })
+const notSetUp = fail('network', 'MARTILLO_SMTP_URL is not set on the notifier.')
 const obsolete = fail('obsolete', 'the notice is no longer true, or its recipient gets no e-mail')
 /** The address changed after the message was queued. An invoice is still due, so staff must see that it was not sent. */
 const unconfirmed = fail('gone', 'The e-mail address is not confirmed. Confirm it under People, and retry.')
@@ -131,13 +135,15 @@ export class MailChannel {
 
   /** `body` is the queued event. If `mayWait` is false, a pause or a used-up quota fails the attempt. Never rejects. */
   async send(body: string, signals: Signals, mayWait = true): Promise<PostResult> {
-    const { logger, mailer } = this.#parts
+    const { inbox, logger, mailer } = this.#parts
     const source = this.#parts.source()
-    if (mailer === undefined) return fail('network', 'MARTILLO_SMTP_URL is not set on the notifier.')
+    if (mailer === undefined && inbox === undefined) return notSetUp
     if (source === undefined)
       return fail('network', 'The notifier cannot look up addresses. Give it --state and the cluster secret.')
     try {
       const { id, data } = JSON.parse(body) as MailMessage['event']
+      if (mailer === undefined) return await this.#keepInInbox(source, id, data)
+
       const priority = choosePriority(data)
       const delay = mailer.queue.explainDelay(priority)
       if (!mayWait && delay !== undefined) return fail('held', delay)
@@ -157,6 +163,16 @@ export class MailChannel {
       const detail = 'The recipient could not be looked up in the state nodes.'
       return { ok: false, failure: 'deferred', detail, retryAfterMs: 5_000 }
     }
+  }
+
+  /** For a demo without a mail server. With one, the mailer diverts these messages. */
+  async #keepInInbox(source: MailSource, id: string, notice: MailNotice): Promise<PostResult> {
+    const written = await this.#write(source, id, notice, false)
+    if (!('mail' in written)) return written
+    if (this.#parts.inbox?.keep(written.mail) !== true) return notSetUp
+
+    await this.#noteSent(source, notice, written)
+    return { ok: true, status: 250 }
   }
 
   /** An operator's retry, `isByHand`, is not limited to the seller's share. */
@@ -205,13 +221,18 @@ export class MailChannel {
     }
     if (!('mail' in written)) return timed(written)
     this.#shares.noteSent(notice, mailer.queue.quota?.limit, written.mail.draft)
+    await this.#noteSent(source, notice, written)
+    return timed({ ok: true, status: 250 })
+  }
+
+  async #noteSent(source: MailSource, notice: MailNotice, written: Written): Promise<void> {
+    const { clock } = this.#parts
     if (written.hasBounced) await noteVerdict(source, notice, written.mail, 'accepted')
     // If this fails, the warning is sent again, which is better than keeping its address for ever.
     if (notice.kind === 'ACCOUNT_WARNING') await source.forgetWarning(notice.recipient, notice.seq ?? 0)
     // If this fails, the reader may be told again. Retrying the message would make that certain.
     if (written.remember !== undefined)
       await source.noteHistory(notice.recipient, written.remember(clock.nowMs())).catch(() => undefined)
-    return timed({ ok: true, status: 250 })
   }
 
   /** Returns the message, or the reason not to send one now. A dead letter that staff retry also goes to a refused address. */

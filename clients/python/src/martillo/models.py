@@ -4375,6 +4375,47 @@ _MailStatus_failures = TypedDict("_MailStatus_failures", {
     "retrying": "bool",
 })
 
+_MailStatus_inbox_blocks2 = TypedDict("_MailStatus_inbox_blocks2", {
+    "code": "str",
+})
+
+_MailStatus_inbox_blocks3 = TypedDict("_MailStatus_inbox_blocks3", {
+    "button": "str",
+    "url": "str",
+})
+
+_MailStatus_inbox_blocks4 = TypedDict("_MailStatus_inbox_blocks4", {
+    "title": "str",
+    "url": "str",
+    "details": "list[str]",
+    "picture": "NotRequired[str]",
+})
+
+_MailStatus_inbox_blocks5 = TypedDict("_MailStatus_inbox_blocks5", {
+    "heading": "str",
+    "lines": "list[str]",
+})
+
+_MailStatus_inbox_blocks6_amounts = TypedDict("_MailStatus_inbox_blocks6_amounts", {
+    "label": "str",
+    "amount": "str",
+    "isStrong": "NotRequired[bool]",
+})
+
+_MailStatus_inbox_blocks6 = TypedDict("_MailStatus_inbox_blocks6", {
+    "amounts": "list[_MailStatus_inbox_blocks6_amounts]",
+})
+
+_MailStatus_inbox = TypedDict("_MailStatus_inbox", {
+    "id": "str",
+    "at": "int",
+    "to": "str",
+    "from": "str",
+    "language": "Literal['en', 'es']",
+    "subject": "str",
+    "blocks": "list[str | _MailStatus_inbox_blocks2 | _MailStatus_inbox_blocks3 | _MailStatus_inbox_blocks4 | _MailStatus_inbox_blocks5 | _MailStatus_inbox_blocks6]",
+})
+
 MailStatus = TypedDict("MailStatus", {
     "configured": "bool",
     "from": "NotRequired[str]",
@@ -4383,6 +4424,7 @@ MailStatus = TypedDict("MailStatus", {
     "quota": "NotRequired[_MailStatus_quota]",
     "retry": "NotRequired[MailRetry]",
     "failures": "list[_MailStatus_failures]",
+    "inbox": "NotRequired[list[_MailStatus_inbox]]",
 })
 
 MailSending = TypedDict("MailSending", {
