@@ -1,4 +1,4 @@
-/** The tutorial's forms on a laptop's screen of 1366 × 760. */
+/** A first sale's forms on a laptop's screen of 1366 × 760. */
 import { expect, onTestFinished, test } from 'vitest'
 import { hasChromium } from '../support/browser.ts'
 import { findButton, findLink, Journey } from '../support/journey.ts'
