@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { folderForTest, houseForTest } from '../support/backups.ts'
 import { askHouse } from '../support/kept-orders.ts'
-import { erasedName, type KeptSetups, stoppedAddress } from '../support/kept-setups.ts'
+import { colleagueGuestAddress, erasedName, type KeptSetups, stoppedAddress } from '../support/kept-setups.ts'
 import { comparable, exchange, setClockAfter } from '../support/kept-start.ts'
 import { startMailServer } from '../support/mail-server.ts'
 import { hasPart, keptReleases, readPart, unpackFiles } from '../support/releases.ts'
@@ -61,5 +61,14 @@ describe.each(versions)('the house with a past of %s', (version) => {
 
     const readStatus = async () => (await ask(`/auctions/${id}:1`))['status']
     await expect.poll(readStatus, { timeout: 60_000, interval: 250 }).toBe('passed')
+  })
+
+  test('SELLER11: the guest of a colleague who has left gets their invoice from the house', async () => {
+    const { ask, mail } = await open()
+    await ask(`/sales/${kept.colleagueSaleId}/invoices`, { send: true })
+
+    const listSent = () => mail.messages.filter(({ to }) => to === colleagueGuestAddress)
+    await expect.poll(() => listSent().length, { timeout: 60_000 }).toBeGreaterThan(0)
+    expect(JSON.stringify(listSent())).not.toContain('independent seller')
   })
 })

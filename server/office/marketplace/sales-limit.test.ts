@@ -32,7 +32,7 @@ test('SHARE5 unfinished lots count towards a seller’s limit, in drafts, in sal
   await post(`${draft}/lots`, { ...terms, lot: '1' })
   await post(`${sale}/lots`, { ...terms, lot: '1' })
   // Stands for lots that would take seconds to create.
-  house.cluster.state.auctions.unfinishedBySeller.add('shop:greedy', lotsPerSellerMax - 3)
+  house.cluster.state.auctions.unfinishedBySeller.set('shop:greedy', lotsPerSellerMax - 2)
   const { body: item } = await post('/auctions', terms)
 
   const refused = [

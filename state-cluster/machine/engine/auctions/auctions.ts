@@ -10,7 +10,6 @@
  * Source: docs/internals/spec.md AUCTION5, ARCHIVE3.
  */
 
-import { KeyedCounts } from '../../../../lib/runtime/keyed-counts.ts'
 import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import type { Changes } from '../../core/changes.ts'
@@ -49,7 +48,7 @@ export class Auctions {
   readonly byClosingGroup = new ByClosingGroup()
   readonly byWord = new ByWord()
   /** How many auctions of each seller have not ended. */
-  readonly unfinishedBySeller = new KeyedCounts()
+  readonly unfinishedBySeller = new Map<string, number>()
   /** Ended auctions, by end time. */
   readonly ended = new DueHeap<Auction>()
   readonly made = new Made()
@@ -156,8 +155,7 @@ export class Auctions {
     if (status === 'open') this.closing.add(auction)
     if (isFinal(from) && !isFinal(status)) this.byWord.add(auction)
     if (!isFinal(from) && isFinal(status)) this.byWord.remove(auction)
-    if (isFinal(from) !== isFinal(status))
-      this.unfinishedBySeller.add(auction.terms.sellerId, isFinal(status) ? -1 : 1)
+    if (isFinal(from) !== isFinal(status)) this.countUnfinished(auction, isFinal(status) ? -1 : 1)
     if (isFinal(from) !== isFinal(status))
       for (const { id } of bidders)
         if (isFinal(status)) this.byBidder.remove(id, ordinal)
@@ -282,8 +280,14 @@ export class Auctions {
     else this.lotCounts.set(saleId, count)
   }
 
+  private countUnfinished({ terms: { sellerId } }: Auction, change: 1 | -1): void {
+    const count = (this.unfinishedBySeller.get(sellerId) ?? 0) + change
+    if (count === 0) this.unfinishedBySeller.delete(sellerId)
+    else this.unfinishedBySeller.set(sellerId, count)
+  }
+
   private index(auction: Auction): void {
-    if (!isFinal(auction.status)) this.unfinishedBySeller.add(auction.terms.sellerId, 1)
+    if (!isFinal(auction.status)) this.countUnfinished(auction, 1)
     const { ordinal, status } = auction
     if (!this.byId.has(auction.id)) this.countLot(auction.id, 1)
     this.byId.set(auction.id, auction)

@@ -78,7 +78,7 @@ const unfinishedLots = readOfGroup({
     sales
       .after(undefined, sales.size)
       .filter((sale) => sale.sellerId === sellerId)
-      .reduce((sum, { drafts }) => sum + drafts.size, auctions.unfinishedBySeller.get(sellerId)),
+      .reduce((sum, { drafts }) => sum + drafts.size, auctions.unfinishedBySeller.get(sellerId) ?? 0),
 })
 
 export const sellerReads = { groupSellers, unfinishedLots }
