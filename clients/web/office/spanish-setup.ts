@@ -1,5 +1,6 @@
 /** Spanish for "E-mail, cards and backup" and "Ready for guests?". */
 export const spanish: Readonly<Record<string, string>> = {
+  Webhooks: 'Webhooks',
   'This version has new features and fixes that wait to be switched on.':
     'Esta versión tiene funciones y correcciones nuevas pendientes de activar.',
   'To create a key, open this page over HTTPS, or at 127.0.0.1 on the server itself.':
