@@ -21,7 +21,6 @@ const senders = {
     'server/office/mail/test-mail.ts',
   ],
   'an alarm must leave while the state cannot be written': ['deployment/alarms/alarm-mail.ts'],
-  'only until the feature `delivered_notices` is on': ['server/office/directory/account-warnings.ts'],
 }
 
 /** These create the mailer or pass it on. */

@@ -15,6 +15,7 @@ const harmless: Record<string, readonly string[]> = {
     'POST /orders/batch requests.upTo',
     'POST /orders/batch withProblems',
   ],
+  'without it, the page shows no review of sellers': ['GET /marketplace/sellers ?review'],
 }
 
 afterEach(() => {

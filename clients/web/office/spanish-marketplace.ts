@@ -20,7 +20,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'An independent seller lists lots and sells them to online bidders. Vouch for your own people, and for a saleroom that takes floor bids.':
     'Un vendedor independiente publica lotes y los vende a postores en línea. Avala a tu propia gente y a las salas que aceptan pujas presenciales.',
   'Id of a seller who has not listed yet': 'Identificador de un vendedor que aún no ha publicado',
-  'A refusal tells them their id.': 'El mensaje de rechazo le indica su identificador.',
+  'The id is in the error message that they get.':
+    'El identificador figura en el mensaje de error que recibe.',
   'These sellers no longer count as staff: {0}. Their existing sales keep their powers until {1}. Vouch for those who are your own people.':
     'Estos vendedores ya no cuentan como personal: {0}. Sus ventas existentes conservan sus permisos hasta {1}. Avala a los que sean de tu equipo.',
   'This change could make a bid cost more. It voids the sealed or absentee bids that may have been left on the lots concerned, and their bidders are told.':

@@ -96,7 +96,7 @@ export function Vouching(): JSX.Element {
           label={t`Id of a seller who has not listed yet`}
           name="subject"
           value={subject}
-          hint={t`A refusal tells them their id.`}
+          hint={t`The id is in the error message that they get.`}
           required
         />
       </Form>

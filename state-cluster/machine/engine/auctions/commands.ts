@@ -139,10 +139,6 @@ export const termsShape = {
 export const auctionTerms = record('terms', termsShape)
 export type AuctionTerms = ValueOf<typeof auctionTerms>
 
-/** Whether terms, or a change of terms, need the feature `timed_sales`. */
-export const usesTimedSales = (terms: { readonly [Name in keyof AuctionTerms]?: unknown }): boolean =>
-  terms.closingGroup !== undefined || terms.multiplier !== undefined
-
 /** Headings with their texts, sorted by heading. Only staff see them (sales/drafts/private-fields.ts). */
 export const privateFields = list(pair(text(), text()))
 export type PrivateFields = ValueOf<typeof privateFields>

@@ -14,7 +14,6 @@ import { chargesFault } from '../../../../../protocol/sales/charges.ts'
 import { declareCommand } from '../../../core/command.ts'
 import type { CommandOf, Reply } from '../../../core/domain.ts'
 import { isWithin, type Limits, limits } from '../../../core/limits.ts'
-import type { Patch } from '../../../core/patch-codec.ts'
 import { refuse } from '../../../core/refuse.ts'
 import { requested, resent } from '../../../core/requested.ts'
 import { publishCreation } from '../../house/acts.ts'
@@ -55,12 +54,6 @@ export function saleFault(terms: SaleTerms, within: Limits = limits): string | u
         sectionsFault(terms, within))
     : `charges: ${fault}`
 }
-
-/** Replicas without the feature `staff_jobs` refuse more auctioneers than this. */
-const auctioneersBeforeJobs = 16
-
-export const needsStaffJobs = ({ auctioneers = [], consignorsMayBid, staff }: Patch<SaleTerms>): boolean =>
-  auctioneers.length > auctioneersBeforeJobs || consignorsMayBid !== undefined || staff !== undefined
 
 export const createSaleCommand = declareCommand('create_sale', 112, {
   ...requested,

@@ -17,11 +17,6 @@ export function modeFault({ closesAtMs, increments, mode }: SaleTerms): string |
   return fault && `increments must be a table: ${fault}`
 }
 
-/** Whether these terms, or this change to them, need the feature `sale_day`. */
-export function namesSaleDayTerms(terms: Partial<Record<keyof SaleTerms, unknown>>): boolean {
-  return [terms.mode, terms.increments, terms.coverPicture, terms.videoUrl].some((term) => term !== undefined)
-}
-
 /** The sale's increment table, for lots without their own. `undefined` means that the deployment's table applies. */
 export function incrementsOfSale(sale: SaleTerms | undefined): IncrementTable | undefined {
   return sale?.increments ?? (sale?.mode && incrementsForMode(sale.mode, sale.currency))
