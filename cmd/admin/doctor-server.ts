@@ -85,7 +85,9 @@ export async function checkServer(url: string, data: string, io: Io): Promise<re
     (await read<SimulatedLotsBody>(simulationPath, searchWaitMs, { dryRun: true }).catch(() => undefined))
   const marketplace =
     open &&
-    (await read<SellersBody>('/marketplace/sellers?entries=true&review=true', searchWaitMs).catch(() => undefined))
+    (await read<SellersBody>('/marketplace/sellers?entries=true&review=true', searchWaitMs).catch(
+      () => undefined,
+    ))
   return [
     ...(isRefused ? [notSignedIn] : []),
     ...checks,

@@ -43,14 +43,7 @@ export async function releasePurchase(
   book: BillingBookView,
 ): Promise<HttpAnswer> {
   const { cluster } = call
-  const {
-    dryRun,
-    expectedAmount: amount,
-    holds,
-    otherPurchaseIds,
-    reason,
-    released = true,
-  } = request
+  const { dryRun, expectedAmount: amount, holds, otherPurchaseIds, reason, released = true } = request
 
   const purchaseId = call.params['id'] ?? ''
   const purchase = await cluster.read(reads.purchase, { purchaseId })

@@ -176,6 +176,17 @@ function useSaleOfLot(saleId: SaleId | undefined) {
   return { sale, isIndependent: sale ? isIndependentSale(sale) : isOwnIndependent }
 }
 
+function EndedNotice({ hasResult }: { readonly hasResult: boolean }): JSX.Element {
+  return (
+    <>
+      <p class="office-warning">{t`Bidding has ended, so only the staff’s fields can change.`}</p>
+      {hasResult && (
+        <p class="hint">{t`To correct the buyer, the price or the fair market value, press “Change” beside this lot under Money, Results.`}</p>
+      )}
+    </>
+  )
+}
+
 function EditForm({
   id,
   zone,
@@ -263,10 +274,7 @@ function EditForm({
   const reasonField = !isOver && !view.draft && <ReasonField reason={reason} isRequired={terms.hasBids} />
   return (
     <Form submit={t`Save`} onSubmit={save} isLong>
-      {isOver && <p class="office-warning">{t`Bidding has ended, so only the staff’s fields can change.`}</p>}
-      {isOver && view.status === 'sold' && lotOfId(id) !== undefined && (
-        <p class="hint">{t`To correct the buyer, the price or the fair market value, press “Change” beside this lot under Money, Results.`}</p>
-      )}
+      {isOver && <EndedNotice hasResult={view.status === 'sold' && saleId !== undefined} />}
       {!isOver && terms.hasBids && <BidsWarning isIndependent={isIndependent} />}
       {first.terms.hasBids && reasonField}
       {(!isOver || !hasEnded(first.terms)) && (
