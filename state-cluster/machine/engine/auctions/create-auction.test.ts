@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import type { AuctionId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import { defaultIncrements } from '../../../../protocol/money.ts'
 import { limits } from '../../core/limits.ts'
 import { isPublic } from '../../core/streams.ts'
@@ -118,6 +119,22 @@ describe('create_auction', () => {
     one.manage('close_auction')
     expect(one.auction('a1', { openingBid: 101 })).toEqual({ ok: false, code: 'auction_exists' })
     expect(one.view().title).toBe('A thing')
+  })
+
+  it('AUCTION6: a retry is recognised although the server now says whose listing it is', () => {
+    const one = sale()
+    const request = {
+      subject: 'sam' as SubjectId,
+      requestId: one.nextRequest(),
+      auctionId: 'a1' as AuctionId,
+      serverId: 's1' as ServerId,
+    }
+    const create = (terms: AuctionTerms) => one.ask({ type: 'create_auction', ...request, terms })
+    expect(create(lawful)).toEqual(accepted)
+
+    expect(create({ ...lawful, listedAs: 'house' })).toEqual(accepted)
+    expect(one.auction('a1', { listedAs: 'house' })).toEqual(accepted)
+    expect(one.view()).not.toHaveProperty('listedAs')
   })
 
   it('AUCTION6: the same seller and terms under a used id get that auction, and create nothing', () => {

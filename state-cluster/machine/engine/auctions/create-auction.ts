@@ -26,7 +26,7 @@ import { auctionTerms, type CreateAuction, privateFields } from './commands.ts'
 import { isWithdrawnLot } from './edits/plan-edit.ts'
 import { formatOf } from './formats/registry.ts'
 import { addAuction, hasCapacity } from './new-auction.ts'
-import { createAuctionRequest } from './requests.ts'
+import { createAuctionRequest, pickRequestedTerms } from './requests.ts'
 import { refuseFullGroup } from './sales/closing-groups.ts'
 import { addDraftLot, findDraftSale } from './sales/drafts/draft-lots.ts'
 import { hasPrivate, refusePrivate } from './sales/drafts/private-fields.ts'
@@ -96,11 +96,11 @@ export function createAuction(context: ApplyContext, command: CreateAuction): Re
 /** The requested terms, for comparison with an existing auction. An omitted table matches any table. */
 function sameTableTerms({ interned }: DomainState, { subject, terms }: CreateAuction, known: Terms): Terms {
   const { increments } = terms.usesHouseIncrements === true ? known : terms
-  const { id, ordinal, revision } = known
+  const { id, listedAs, ordinal, revision } = known
   return Terms.of(
     interned,
     id,
-    { ...terms, increments },
+    { ...pickRequestedTerms(terms), increments, ...(listedAs && { listedAs }) },
     { ordinal, sellerId: subject, ...(revision && { revision }) },
   )
 }

@@ -11,6 +11,7 @@ import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import type { CommandOf, DomainState, RequestRules } from '../../core/domain.ts'
 import type { Auction, Bidder } from './auction.ts'
 import {
+  type AuctionTerms,
   auctionTerms,
   type BuyNow,
   type CreateAuction,
@@ -103,10 +104,13 @@ export const withdrawBidRequest: RequestRules<WithdrawBid> = {
   wasNeverAccepted: (state, command) => bidderOf(state, command) === undefined && !isRemoved(state, command),
 }
 
+/** The server adds `listedAs`, and may choose another for a retry, such as after an upgrade. */
+export const pickRequestedTerms = ({ listedAs: _, ...requested }: AuctionTerms): AuctionTerms => requested
+
 export const createAuctionRequest: RequestRules<CreateAuction> = {
   content: ({ auctionId, private: fields, terms }) => [
     auctionId,
-    auctionTerms.encode(terms),
+    auctionTerms.encode(pickRequestedTerms(terms)),
     ...(fields ? [fields] : []),
   ],
   isOwnRow: false,
