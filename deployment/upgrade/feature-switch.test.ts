@@ -125,6 +125,24 @@ test.each([
   expect(scene.features).toEqual(features)
 })
 
+test.each([
+  ['an operator ends the hold', oldestPeer.release],
+  ['another server switches during the backup', undefined],
+])('COMPAT15: it logs a time before the switch when %s', async (_, hold) => {
+  const scene = createScene()
+  const startMs = scene.clock.nowMs()
+  const warn = vi.fn()
+  async function switchElsewhere(): Promise<void> {
+    scene.features = [...allOn]
+    await scene.pass(5_000)
+  }
+
+  await startSwitch(scene, { backUp: switchElsewhere, hold, isShared: false, logger: { ...logger, warn } })
+  await switchElsewhere()
+  const before = new Date(startMs).toISOString()
+  expect(warn).toHaveBeenCalledWith('features_switched_on', expect.objectContaining({ before }))
+})
+
 test('COMPAT15: a deployment that a restored copy has replaced is left as it is', async () => {
   const scene = createScene()
   await startSwitch(scene, { drill: new Drill('replaced'), isShared: false })

@@ -19,7 +19,7 @@ import { oldestPeer } from '../../lib/wire/oldest-peer.ts'
 import { nameOutdatedProcesses, type UpgradeWait } from '../../server/index.ts'
 import { type Cluster, ClusterError } from '../../state-cluster/index.ts'
 import { deadlines } from '../process/settings.ts'
-import { readSwitchState, switchFeaturesOn } from './features.ts'
+import { readSwitchState, type SwitchState, switchFeaturesOn } from './features.ts'
 import { isHoldInForce } from './settings.ts'
 
 const timing = {
@@ -56,6 +56,8 @@ export class FeatureSwitch {
   /** When the switch is due, on the monotonic clock and as a date. Absent unless every process runs this release. */
   #due: { readonly monotonicMs: number; readonly date: string } | undefined
   #nextBackupMs = 0
+  /** When no group had switched yet, as last seen. A backup of that moment still suits the previous release. */
+  #lastOffMs: number | undefined
 
   constructor(options: FeatureSwitchOptions) {
     this.#options = options
@@ -105,8 +107,8 @@ export class FeatureSwitch {
   }
 
   async #advance(): Promise<boolean> {
-    const { clock, cluster, drill, logger } = this.#options
-    const state = await readSwitchState(cluster)
+    const { cluster, drill } = this.#options
+    const state = await this.#readState()
     if (state === 'on') return await this.#finish()
     if (drill.reason === 'replaced' || drill.isInDoubt()) return false
 
@@ -117,13 +119,16 @@ export class FeatureSwitch {
       if (!mayGoOn || this.#stopping.signal.aborted) return false
     }
 
-    const before = new Date(clock.nowMs()).toISOString()
-    await switchFeaturesOn(cluster)
-    if ((await readSwitchState(cluster)) !== 'on') return false
+    // The backup takes a while, and another server may have switched meanwhile.
+    if ((await this.#readState()) !== 'on') await switchFeaturesOn(cluster)
+    return (await this.#readState()) === 'on' && (await this.#finish())
+  }
 
-    const effect = `release ${oldestPeer.release} can no longer open this data. It can restore a backup from before ${before}`
-    logger.warn('features_switched_on', { before, effect })
-    return await this.#finish()
+  async #readState(): Promise<SwitchState> {
+    const askedMs = this.#options.clock.nowMs()
+    const state = await readSwitchState(this.#options.cluster)
+    if (state === 'off') this.#lastOffMs = askedMs
+    return state
   }
 
   async #isDue(): Promise<boolean> {
@@ -173,6 +178,13 @@ export class FeatureSwitch {
   }
 
   async #finish(): Promise<true> {
+    const { logger } = this.#options
+    if (this.#lastOffMs !== undefined) {
+      const before = new Date(this.#lastOffMs).toISOString()
+      const effect = `release ${oldestPeer.release} can no longer open this data. It can restore a backup from before ${before}`
+      logger.warn('features_switched_on', { before, effect })
+    }
+
     this.#wait = undefined
     await rm(this.#sincePath, { force: true }).catch(() => undefined)
     return true
