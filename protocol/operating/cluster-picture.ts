@@ -76,9 +76,7 @@ export function listClusterLines(view: ClusterView): string[] {
   ]
 }
 
-/** A member of release 0.7.0 sends no `members`, and is known by the names of its processes. */
-const isOfMembers = ({ members, monitors }: ClusterView): boolean =>
-  members !== undefined || monitors.some(({ id }) => /^member-\d+$/.test(id))
+const isOfMembers = ({ members }: ClusterView): boolean => members !== undefined
 
 const nameMembers = (ids: readonly (string | number)[]): string => ids.map((id) => `member-${id}`).join(', ')
 

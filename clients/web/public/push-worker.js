@@ -13,7 +13,7 @@ self.addEventListener('install', () => self.skipWaiting())
 /** News that is older than this says when it happened. */
 const lateMs = 120_000
 
-/** Orders messages by their events. Those of release 0.9.0 have no times, and count as equal to any other. */
+/** Orders messages by their events, or else by when they were sent. One that another program has queued may name no event time. */
 const compareAge = (one, other) => one?.at - other?.at || one?.sentAt - other?.sentAt || 0
 
 function writeHeading({ at, heading, kind }) {
@@ -66,7 +66,6 @@ self.addEventListener('push', (event) => {
 self.addEventListener('notificationclick', (event) => {
   event.notification.close()
   const { data, tag } = event.notification
-  // The worker of release 0.9.0 stored only the path.
-  const path = typeof data === 'string' ? data : data?.path
+  const path = data?.path
   event.waitUntil(self.clients.openWindow(path ? `.${path}` : `./#/auction/${encodeURIComponent(tag)}`))
 })
