@@ -138,6 +138,7 @@ export const auctionOperations = {
   },
   closeAuction: {
     ...manage('/auctions/:id/close', 'manageAuction', 'Closes an auction now'),
+    refusals: [...manageRefusals, 'bidders_reconnecting'],
     resource: 'auction',
     permission: 'lots.manage',
     audit: byCommand({ close_auction: 'Closed a lot' }, plain),

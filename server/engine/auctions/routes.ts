@@ -129,7 +129,8 @@ export function auctionHandlers(context: AuctionContext) {
     showAuction: (call) => withAuction(call, (id) => showAuction(call, id)),
     listBids: (call) => withAuction(call, (id) => listBids(call, id)),
 
-    closeAuction: manage('close_auction'),
+    closeAuction: async (call, terms) =>
+      (await refuseLiveClose(call)) ?? manage('close_auction')(call, terms),
     cancelAuction: manage('cancel_auction'),
     cancelAuctionByOldPath: manage('cancel_auction'),
     pauseAuction: manage('pause_auction'),
@@ -290,6 +291,12 @@ async function refuseWhileReconnecting(
   if (auction?.status !== 'open' && auction?.status !== 'paused') return undefined
   if (unlessReconnecting === undefined && (await isRoomOnly(cluster, auction))) return undefined
   return problemAnswer('bidders_reconnecting')
+}
+
+/** Closing a live lot is a hammer too. Its override is on the hammer and the pass. */
+async function refuseLiveClose(call: Call): Promise<HttpAnswer | undefined> {
+  const auction = await call.cluster.read(reads.auction, { auctionId: call.params['id'] as AuctionId })
+  return auction?.live ? await refuseWhileReconnecting(call, {}) : undefined
 }
 
 async function isRoomOnly(cluster: Cluster, { id, section }: AuctionView): Promise<boolean> {

@@ -106,6 +106,7 @@ test('FAIR9 while online bidders are reconnecting, a hammer is refused unless it
         status: 409,
         body: { code: 'bidders_reconnecting' },
       })
+  expect((await post(`${lot}/close`, seller)).body).toMatchObject({ code: 'bidders_reconnecting' })
   expect((await get(`${sale}/lots`)).body['lots']).toMatchObject([{ status: 'open' }])
   const hammer = await post(`${lot}/hammer`, clerk, { unlessReconnecting: false })
   expect(hammer.body).toMatchObject({ status: 'sold' })
