@@ -242,7 +242,8 @@ function listEarlier(past: readonly PastSigners[], present: readonly EarlierSign
 async function buyerData(cluster: Cluster, call: Call): Promise<HttpAnswer> {
   const id = idOf(call)
   const buyer = await cluster.read(reads.buyer, { buyerId: id as SubjectId })
-  const webhooks = [buyer?.endpoint ?? [], ...(buyer?.endpoints ?? []).map(({ url }) => url)].flat()
+  const main = buyer?.endpoint ?? buyer?.pausedEndpoint
+  const webhooks = [main ?? [], ...(buyer?.endpoints ?? []).map(({ url }) => url)].flat()
   return jsonAnswer(200, {
     id,
     ...(buyer && { name: buyer.name }),
