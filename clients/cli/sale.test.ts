@@ -99,6 +99,11 @@ describe('sale and lot', () => {
       code: 0,
       stdout: expect.stringMatching(/may owe at current prices +0\.00 EUR/),
     })
+    const admit = async (...options: string[]) =>
+      JSON.parse((await martillo('sale', 'admit', id, 'ann', '--json', ...options)).stdout).limit
+    expect(await admit('--clear-limit')).not.toBe(10_000)
+    await admit('--limit', '100')
+    expect(await admit()).toBe(10_000)
     expect((await martillo('lot', 'ask', `${id}:2`, '15')).stdout).toContain('15.00 EUR')
     expect((await martillo('lot', 'bid', `${id}:2`, '1', '101')).stderr).toContain('owe more')
     expect((await martillo('lot', 'bid', `${id}:2`, '1', '40')).stdout).toContain('40.00 EUR by bidder-1')

@@ -39,6 +39,7 @@ interface AdmitOptions extends TargetOptions {
   readonly status?: string
   readonly number?: string
   readonly limit?: string
+  readonly clearLimit?: true
   readonly reason?: string
 }
 
@@ -203,7 +204,8 @@ function registerPaddles(sale: Command, io: Io): void {
       .command('admit <id> <bidder>')
       .description('approve, suspend or set a limit for a bidder in a sale')
       .option('--status <status>', `${paddleStatuses.join(', ')}; default: approved`)
-      .option('--limit <amount>', 'the most that the bidder may owe')
+      .option('--limit <amount>', 'the most that the bidder may owe; default: unchanged')
+      .option('--clear-limit', "remove the bidder's own limit, so that the sale's applies")
       .option(
         '--number <number>',
         'the number printed on the paddle; default: its current number, or the next free one',
@@ -217,8 +219,9 @@ function registerPaddles(sale: Command, io: Io): void {
     const http = target.http(await target.requireManagingToken())
     const saleId = readSaleId(id)
     const { currency } = await http.sale(saleId)
-    const { limit, number, reason } = options
-    if (options.status === undefined && (limit ?? number) !== undefined)
+    const { clearLimit, limit, number, reason } = options
+    if (clearLimit && limit !== undefined) throw usageFailure('give either --limit or --clear-limit')
+    if (options.status === undefined && (limit ?? clearLimit ?? number) !== undefined)
       await requireNotBarred(http, saleId, bidder)
 
     const decision = {
@@ -226,6 +229,7 @@ function registerPaddles(sale: Command, io: Io): void {
       status,
       ...(number !== undefined && { number: readInteger('--number', number, 1, paddleNumberMax) }),
       ...(limit !== undefined && { limit: readAmount(limit, currency) }),
+      ...(clearLimit && { limit: null }),
       ...(reason !== undefined && { reason }),
     }
     print(target, io, await http.admitBidder(saleId, decision), paddleText(currency, 'staff'))

@@ -210,7 +210,10 @@ export const httpBodies = {
       .boolean({ error: 'must be true or false' })
       .exactOptional()
       .describe("If `taxExempt` credits an invoice, issues the buyer's next invoice at once. Default: false"),
-    limit: amount.exactOptional().describe("Default: the sale's limit"),
+    limit: amount
+      .nullable()
+      .exactOptional()
+      .describe("The bidder's own limit. `null` removes it, so that the sale's applies. Default: unchanged"),
     number: integer(1, limits.paddleNumberMax, '')
       .exactOptional()
       .describe('The number printed on the paddle. Default: its current number, or the next free one'),
@@ -404,6 +407,7 @@ const nullable: readonly string[] = ['item']
 /** As in a JSON merge patch, null clears these. */
 const keptNulls: { readonly [Name in HttpBodyName]?: readonly string[] } = {
   setPlatformFee: ['fee'],
+  admitBidder: ['limit'],
   correctPurchase: ['chargeClass', 'value'],
   relistAuction: ['reserve'],
   changeBuyer: ['email', 'phone', 'postalAddress'],

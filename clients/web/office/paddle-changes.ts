@@ -12,7 +12,7 @@ export const paddleStatusWords: Readonly<Record<PaddleStatus, string>> = {
   blocked: t`Blocked`,
 }
 
-/** Changes the status or number. The request replaces the limit too, so the bidder's own limit is sent again. */
+/** Changes the status or number. Until `paused_webhooks` is on, that replaces the limit too, so the bidder's own is sent again. */
 export function changePaddle(
   http: HouseHttp,
   sale: SaleBody,

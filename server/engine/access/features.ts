@@ -5,7 +5,8 @@ import { firstGroup } from './revoked.ts'
 export async function isFeatureOn(
   cluster: Pick<Cluster, 'groups' | 'read'>,
   name: NewFeatureName,
+  groupId = firstGroup(cluster),
 ): Promise<boolean> {
-  const { features } = await cluster.read(reads.house, { groupId: firstGroup(cluster) })
+  const { features } = await cluster.read(reads.house, { groupId })
   return features.some((feature) => featureNameOf(feature) === name)
 }

@@ -143,7 +143,7 @@ async function readEverything(scene: Scene): Promise<void> {
 async function probeLimits({ lots, random, run, sale }: Scene): Promise<void> {
   const act = (lot: string, what: string, body: object = {}) =>
     run.observe(random.pick(['sam', 'abe', 'operator'] as const), 'POST', `/auctions/${lot}/${what}`, body)
-  const setLimit = (limit?: number) =>
+  const setLimit = (limit: number | null = null) =>
     run.observe('sam', 'POST', `/sales/${sale}/paddles`, { bidderId: 'ann', status: 'approved', limit })
   for (let round = 1; round <= 6; round++) {
     await setLimit()

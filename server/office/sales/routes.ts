@@ -8,7 +8,14 @@
 
 import { type HttpBodyOf, paddleStatuses } from '../../../protocol/http/http-bodies.ts'
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
-import { type AuctionId, isId, type SaleId, type ServerId, type SubjectId } from '../../../protocol/ids.ts'
+import {
+  type AuctionId,
+  type GroupId,
+  isId,
+  type SaleId,
+  type ServerId,
+  type SubjectId,
+} from '../../../protocol/ids.ts'
 import { noCharges } from '../../../protocol/sales/charges.ts'
 import { lotIdOf } from '../../../protocol/sales/lots.ts'
 import type { DepositsBody, PaddlesBody } from '../../../protocol/sales/sale-answers.ts'
@@ -23,6 +30,7 @@ import {
   type SaleView,
   saleFault,
 } from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
 import { chooseListedAs, markListing } from '../../engine/access/listed-as.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import { readDefaultCurrency } from '../../engine/auctions/routes.ts'
@@ -187,15 +195,16 @@ async function keepPerson(cluster: Cluster, buyerId: SubjectId): Promise<void> {
 async function admitBidder(
   sources: DebtSources,
   call: Call,
-  { reinvoice = false, status, taxExempt, ...body }: HttpBodyOf<'admitBidder'>,
+  { limit, reinvoice = false, status, taxExempt, ...body }: HttpBodyOf<'admitBidder'>,
   config: SaleContext['config'],
 ): Promise<HttpAnswer> {
   const saleId = call.params['id'] as SaleId
-  const { bidderId, limit, number, reason } = body
-  if (status === undefined && (taxExempt === undefined || (limit ?? number) !== undefined))
+  const { bidderId, number, reason } = body
+  if (status === undefined && (taxExempt === undefined || limit !== undefined || number !== undefined))
     return problemAnswer('field_invalid', { detail: `status must be one of ${paddleStatuses.join(', ')}` })
 
-  const admit = async () => status && (await proposeAdmission(call, { ...body, saleId, status }, config))
+  const admit = async () =>
+    status && (await proposeAdmission(call, { ...body, saleId, status }, limit, config))
   const show = () => showPaddleToStaff(sources, call, saleId, bidderId)
   if (taxExempt === undefined) return (await admit()) ?? show()
   return withTaxExemption(
@@ -211,20 +220,25 @@ async function admitBidder(
 async function proposeAdmission(
   call: Call,
   decision: Pick<Extract<Command, { readonly type: 'admit_bidder' }>, 'bidderId' | 'saleId' | 'status'>,
+  limit: HttpBodyOf<'admitBidder'>['limit'],
   { serverId, smtpUrl }: SaleContext['config'],
 ): Promise<HttpAnswer | undefined> {
   const { cluster } = call
   const holder = actorOf(call)
   const isKnown = !holder.operator && (await maySeePerson(cluster, identityOf(call), decision.bidderId))
   const mail = smtpUrl !== undefined && { mailThrough: serverId as ServerId }
+  const groupId = groupOf(cluster, decision.saleId)
+  const keepsLimit = limit === undefined && (await isFeatureOn(cluster, 'paused_webhooks', groupId))
   const command = {
     type: 'admit_bidder',
     ...holder,
     ...decision,
+    ...(typeof limit === 'number' && { limit }),
+    ...(keepsLimit && { keepsLimit }),
     ...(isKnown && { isKnown }),
     ...mail,
   } as const
-  const reply = await propose(cluster, groupOf(cluster, decision.saleId), command, call.span)
+  const reply = await propose(cluster, groupId, command, call.span)
   if (!reply.ok) return rejectionAnswer(reply)
   await keepPerson(cluster, decision.bidderId)
   return undefined
@@ -337,5 +351,5 @@ async function showPaddleToStaff(
 }
 
 /** The Raft group of a sale and all its lots. */
-export const groupOf = (cluster: Cluster, saleId: SaleId): number =>
+export const groupOf = (cluster: Cluster, saleId: SaleId): GroupId =>
   cluster.groupOf(saleId as string as AuctionId)

@@ -259,6 +259,17 @@ describe('sales over HTTP', () => {
     })
   })
 
+  test("PADDLE4 a bidder's own limit stays until a request changes or removes it", async () => {
+    const id = await newSale({ limit: 50_000 })
+    const decide = async (change: object) =>
+      (await post(`/sales/${id}/paddles`, seller, { bidderId: 'ann', status: 'approved', ...change })).body
+    await decide({ status: 'waiting', limit: 30_000 })
+    for (const change of [{}, { number: 7 }, { status: 'blocked' }, { taxExempt: true }])
+      expect(await decide(change)).toMatchObject({ limit: 30_000 })
+    expect(await decide({ limit: 0 })).toMatchObject({ limit: 0 })
+    expect(await decide({ limit: null })).toMatchObject({ limit: 50_000 })
+  })
+
   test('ABSENT1 and ABSENT3 a maximum that was left before a lot opens is a bid once it does', async () => {
     const id = await newSale({ limit: 50_000 })
     const opensAt = Date.now() + 3_600_000

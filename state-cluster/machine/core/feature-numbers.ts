@@ -124,7 +124,7 @@ export const featureNumbers = {
   returning_bidders: 56,
   /** Written bids wait for the call, and a lot that never opened reopens as uncalled or scheduled. */
   waiting_book: 57,
-  /** Revoking a buyer's tokens also pauses their webhooks, until each is saved again. */
+  /** Revoking a buyer's tokens also pauses their webhooks, until each is saved again. A paddle can change without losing its limit. */
   paused_webhooks: 58,
   /** FIX, the trading page and the command line each have a trading session of their own, above those of programs. */
   client_sessions: 59,

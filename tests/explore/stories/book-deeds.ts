@@ -14,7 +14,7 @@ const listUncalled = (stage: Stage, view: View): Json[] =>
 const findPaddle = (stage: Stage, view: View, guest: Guest): Json =>
   view.findPaddle(findSaleId(stage), stage.cast.findId(guest))
 
-/** The request replaces the status and the limit, so it repeats those that stay. */
+/** The request repeats the status and the limit that stay. */
 async function changePaddle(stage: Stage, { bidderId, limit, status }: Json, change: Json): Promise<void> {
   const body = { bidderId, limit, status, ...change }
   await stage.act('olga', 'admitBidder', `/sales/${findSaleId(stage)}/paddles`, body)

@@ -1022,7 +1022,7 @@ AdmitBidderRequest = TypedDict("AdmitBidderRequest", {
     "status": "NotRequired[Literal['waiting', 'approved', 'refused', 'blocked']]",
     "taxExempt": "NotRequired[bool]",
     "reinvoice": "NotRequired[bool]",
-    "limit": "NotRequired[int]",
+    "limit": "NotRequired[int | None]",
     "number": "NotRequired[int]",
     "reason": "NotRequired[str]",
 })

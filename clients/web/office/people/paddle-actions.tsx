@@ -43,7 +43,7 @@ export function LimitDialog({ sale, paddle, onClose }: LimitDialogProps): JSX.El
     const read = typed.value.trim() === '' ? undefined : typedAmount(typed.value, sale.currency)
     if (read?.ok === false) throw new FieldError('limit', read.doubt ?? t`Enter an amount.`)
     const { bidderId, status } = paddle
-    await http.admitBidder(sale.id, { bidderId, status, ...(read && { limit: read.amount }) })
+    await http.admitBidder(sale.id, { bidderId, status, limit: read?.amount ?? null })
     onClose()
   }
   return (

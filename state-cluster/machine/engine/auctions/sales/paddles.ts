@@ -103,7 +103,10 @@ const admitBidderCommand = declareCommand('admit_bidder', 114, {
   isKnown: added(mark),
   /** If the paddle becomes approved, this server tells the bidder by e-mail. */
   mailThrough: added(id<ServerId>()),
+  /** The bidder's own limit stays as it is, and `limit` is not used. */
+  keepsLimit: added(mark),
 }).as({
+  feature: ({ keepsLimit }) => keepsLimit && 'paused_webhooks',
   /** An old retry is never run again, because it could undo a later decision. */
   request: runOnce(({ bidderId, limit, number, saleId, status }) => [
     saleId,
@@ -146,7 +149,7 @@ export function admitBidder(context: ApplyContext, command: AdmitBidder): Reply 
   if (operator || isKnown) join(state, paddle)
   state.cardPayers.set(saleId, bidderId, { isAwaited: false })
   paddle.status = status
-  paddle.limit = limit
+  if (!command.keepsLimit) paddle.limit = limit
   state.changes.touch(paddle)
   publishPaddleAct(context, command, paddle)
   const { mailThrough: through } = command
