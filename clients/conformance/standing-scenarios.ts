@@ -57,6 +57,16 @@ export const standingScenarios: readonly Scenario[] = [
     },
   },
   {
+    title: 'CLIENT51 a new paddle number does not take the lead away',
+    async play(house, driver) {
+      const line = await watchAs(house, driver, winning)
+      const figures = { price: 100, askingBid: 150, bidCount: 1, reserve: 'none' }
+      const names = { bidder: 'paddle-214', highBidder: 'paddle-214' }
+      line.send({ type: 'bid_retracted', ...at(2), ...figures, ...names, seqs: [], renamed: true })
+      deepEqual(viewOf(await driver.hear('event', { seq: 2 })).you, winning)
+    },
+  },
+  {
     title: 'CLIENT51 a response that a rival’s bid has overtaken gives no lead',
     async play(house, driver) {
       const line = await watchAs(house, driver, { status: 'none' })

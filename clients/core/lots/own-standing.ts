@@ -114,6 +114,12 @@ export class OwnStanding {
   onEvent(event: PublicEventFrame, before: AuctionView, after: AuctionView, isTold: boolean): void {
     const { seq, type } = event
     const you = this.#you
+    // The leader is the same person, under a new paddle number.
+    if (event.type === 'bid_retracted' && event.renamed) {
+      if (you?.status === 'winning') this.#alias = event.highBidder
+      return
+    }
+
     if (before.highBidder !== after.highBidder || isEnded(before) !== isEnded(after)) this.#leadSeq = seq
     if (you === undefined || !hasStake(you) || neutralEvents.includes(type)) return
 

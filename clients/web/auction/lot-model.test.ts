@@ -183,6 +183,14 @@ describe('the model of one auction', () => {
     expect(state.history[0]).not.toHaveProperty('isNamesake')
   })
 
+  it('LIVE3: an underbidder is not shown as the leader who gets their old number', () => {
+    const auction = view({ seq: 3, highBidder: 'paddle-1', you: { status: 'outbid' } })
+    const before = { ...emptyLot, auction, alias: 'paddle-2', usedAliases: ['paddle-2'] }
+    const event = { type: 'bid_retracted', seq: 4, seqs: [], renamed: true } as unknown as PublicEventFrame
+    const renamed = { ...auction, seq: 4, highBidder: 'paddle-2' }
+    expect(fed(before, { type: 'event', auction: renamed, event }).alias).toBeUndefined()
+  })
+
   it('a winner whose purchase is taken away and given back has their alias again', () => {
     const see = (status: 'won' | 'lost'): LotAction => ({
       type: 'snapshot',

@@ -178,7 +178,9 @@ function afterEvent(state: LotState, event: PublicEventFrame): LotState {
     const isOwn = outcome?.type === 'bid_accepted' && outcome.seq === seq
     return isOwn ? withUsed({ ...state, history, alias: bidder }, [bidder]) : { ...state, history }
   }
-  if (event.type !== 'bid_retracted' || event.renamed) return state
+  if (event.type !== 'bid_retracted') return state
+  if (event.renamed) return dropTakenAlias(state)
+
   // A page of history may already have brought later bids.
   const standing = state.history.filter(({ retracted, seq }) => !retracted && seq < event.seq)
   const struck = new Set(dropRetracted(standing, event))

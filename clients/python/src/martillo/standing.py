@@ -133,6 +133,12 @@ class OwnStanding:
     def on_event(self, event: Frame, before: Frame, after: Frame, is_told: bool) -> None:
         """`is_told`: the server sends `refresh` for each bid of the reader's, from whichever device."""
         kind, seq, you = event["type"], event["seq"], self._you
+        # The leader is the same person, under a new paddle number.
+        if event.get("renamed"):
+            if you is not None and you["status"] == "winning":
+                self._alias = event["highBidder"]
+            return
+
         has_same_leader = before["highBidder"] == after["highBidder"]
         if not has_same_leader or is_ended(before) != is_ended(after):
             self._lead_seq = seq

@@ -9,7 +9,7 @@
 import { pickMultiplier } from '../../../../protocol/auctions/multiplier.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../core/domain.ts'
-import { type Auction, aliasOf, isUnnamed } from './auction.ts'
+import { type Auction, aliasOf, type Bidder, isUnnamed } from './auction.ts'
 import type { Standing } from './events.ts'
 import { showsAdvanceBids } from './sales/live/advance-bids.ts'
 import { findOwnRow } from './sales/party.ts'
@@ -110,6 +110,17 @@ export function biddersPage(
   const people =
     auction?.lot === undefined
       ? bidders
-      : bidders.filter((one) => !isUnnamed(one) && !without.includes(aliasOf(one)))
+      : bidders.filter((one) => !isUnnamed(one) && (!without.includes(aliasOf(one)) || isNamesake(one)))
   return people.slice(after, after + limit).map((bidder) => bidder.id)
+}
+
+/** Whether this bidder lost under a number that the winner's paddle has since been given. */
+function isNamesake(bidder: Bidder): boolean {
+  const { allocations, winner } = bidder.auction
+  return (
+    allocations === undefined &&
+    winner !== undefined &&
+    winner !== bidder &&
+    aliasOf(winner) === aliasOf(bidder)
+  )
 }

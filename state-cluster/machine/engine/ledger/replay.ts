@@ -190,7 +190,14 @@ class Replay implements AuctionFacts {
   withdraw(alias: string | undefined, afterSeq: number): Fault {
     const { highBidder, price } = this
     if (alias === undefined) return undefined
-    if (highBidder?.alias !== alias || price === undefined)
+
+    // A withdrawal is recorded when the lot ends, under the number that the paddle has by then.
+    const isNewNumber = this.events.some((one) =>
+      one.type === 'bid_placed'
+        ? one.secret.bidderId === highBidder?.id && one.bidder === alias
+        : one.type === 'bid_retracted' && one.renamed && one.seq > afterSeq && one.bidder === alias,
+    )
+    if (highBidder === undefined || price === undefined || !(highBidder.alias === alias || isNewNumber))
       return `${alias} withdrew a maximum without leading (PROOF4)`
     this.cutMaximum(highBidder, price, afterSeq)
     return undefined

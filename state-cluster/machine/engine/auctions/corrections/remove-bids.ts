@@ -68,6 +68,10 @@ export function removeBidsOf(
   const { written, ...rest } = bidder.onLot ?? {}
   if (written !== undefined) bidder.onLot = rest
   forgetLastRequest(context.state, bidder)
+
+  // After a link or a merge, the book may hold the party's entry under another of its records.
+  const booked = findWrittenRow(context.state, auction, personId)
+  if (booked !== undefined && context.state.group.has('waiting_book')) dropBookEntry(context.state, booked)
   return undefined
 }
 

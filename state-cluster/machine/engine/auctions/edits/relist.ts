@@ -39,8 +39,11 @@ export function relist(context: ApplyContext, withdrawn: Auction, fresh: Auction
   auctions.setStatus(auction, 'scheduled')
   voidBids(context, auction)
   // The new lot is no correction of the old one.
-  for (const bidder of auction.bidders)
+  for (const bidder of auction.bidders) {
     Object.assign(bidder, { binding: undefined, withdrawals: undefined, lowered: undefined })
+    const { capped, ...onLot } = bidder.onLot ?? {}
+    if (capped !== undefined) bidder.onLot = onLot
+  }
   keepFirstVersion(context, auction)
   const revision = { version: version + 1, corrections: [], reserveCuts: 0, relistedSeq: auction.seq + 1 }
   auctions.replaceTerms(auction, Terms.of(interned, id, terms, { ordinal, sellerId, revision }))

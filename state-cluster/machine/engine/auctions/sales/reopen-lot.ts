@@ -32,7 +32,7 @@ import { renameLeader } from './live/leader-name.ts'
 import { findRestoredLead, restoreBidding } from './live/named-buyer.ts'
 import { placeAbsenteeBids } from './opening-bids.ts'
 import type { Sale } from './sales.ts'
-import { closeAfterRestart, makeRoom } from './schedule.ts'
+import { closeAfterRestart, findClose, followsSchedule, makeRoom } from './schedule.ts'
 import { termsOfLot } from './sections/terms.ts'
 import { extendsAlone, findTurn, setTurn } from './turns.ts'
 
@@ -148,16 +148,20 @@ function takeBackEnd(
 
 type Times = Pick<Auction, 'closesAtMs' | 'opensAtMs'>
 
-/** The times of a lot that never opened, if its opening is still ahead. They follow a sale that has been put off since. */
+/** The times of a lot that never opened, if its opening is still ahead. They follow a sale that has a new date. */
 function findWaitingTimes({ atMs, state }: ApplyContext, auction: Auction): Times | undefined {
   const { closesAtMs, endedAtMs, lot } = auction
   const ownMs = lot?.named?.opensAtMs ?? auction.opensAtMs
   if (!state.group.has('waiting_book') || ownMs <= endedAtMs) return undefined
 
-  const opensAtMs = Math.max(ownMs, termsOfLot(state, auction)?.opensAtMs ?? 0)
+  const { opensAtMs: saleOpensMs = 0, closesAtMs: saleClosesMs = Infinity } = termsOfLot(state, auction) ?? {}
+  const missesSale = followsSchedule(auction) && ownMs >= saleClosesMs
+  const opensAtMs = missesSale ? saleOpensMs : Math.max(ownMs, saleOpensMs)
   if (opensAtMs <= atMs) return undefined
   if (opensAtMs === ownMs) return { opensAtMs, closesAtMs }
-  return { opensAtMs, closesAtMs: Math.min(closesAtMs + opensAtMs - ownMs, state.limits.closesAtMsMax) }
+
+  const newCloseMs = findClose(state, auction.id, auction.terms.asRequested(), opensAtMs)
+  return { opensAtMs, closesAtMs: Math.min(newCloseMs, state.limits.closesAtMsMax) }
 }
 
 /** Sets the times of a lot that opens now. */

@@ -5,6 +5,8 @@ import { lot, saleId } from '../../../../testing/room.ts'
 import { startMs } from '../../../../testing/sale.ts'
 import { dayMs, type Guest, id, paddles, Saleroom } from '../../../../testing/saleroom.ts'
 import { buildRates, WholeSaleRoom } from '../../../../testing/whole-sale.ts'
+import { bySchedule } from '../../commands.ts'
+import { biddersPage } from '../../views.ts'
 
 const on = (number: number): { auctionId: AuctionId } => ({ auctionId: lot(`${number}`) as AuctionId })
 
@@ -115,6 +117,17 @@ describe('a written bid', () => {
   })
 })
 
+it('UNDO2: removing bids also takes the written bid of a joined record off the book', () => {
+  const room = new Saleroom()
+  room.leave('ann', 400)
+  room.write('di', 600)
+  expect(room.onBook('link_paddles', { bidderId: 'di', intoId: 'ann' }).ok).toBe(true)
+  expect(room.send('remove_bids', { bidderId: 'ann', reason: 'At her request' }).ok).toBe(true)
+  room.send('open_lot')
+  expect([listBook(room), room.lead]).toEqual([[], [undefined, 0]])
+  room.expectSound()
+})
+
 describe('a spending limit', () => {
   it('ADVANCE7: holds over written bids on six lots', () => {
     const room = new Saleroom()
@@ -160,6 +173,15 @@ describe('a spending limit', () => {
     expect(room.lead).toEqual(['room', 260])
     room.send('hammer_lot', { paddle: paddles.bob })
     room.expectSound()
+  })
+
+  it('ADVANCE7: leaves no mark on a new lot that takes the number', () => {
+    const room = winOtherLot(900)
+    room.send('cancel_auction')
+    expect(room.lot('1', { openingBid: 10_000, usesHouseIncrements: true }).ok).toBe(true)
+    room.leave('cy', 240)
+    expect(room.standing('cy', id)).toEqual({ status: 'winning', maxBid: 24_000 })
+    room.check()
   })
 
   it('ADVANCE7: never cuts a maximum below the price', () => {
@@ -277,6 +299,27 @@ describe("a paddle's new number", () => {
     room.expectSound()
   })
 
+  it('LIVE3: does not fail the audit of a maximum that was withdrawn under the old number', () => {
+    const room = new Saleroom()
+    room.leave('ann', 400)
+    room.send('edit_auction', { patch: { title: 'A later copy' }, reason: 'It is not an original' })
+    expect(room.send('withdraw_bid', {}, 'ann').ok).toBe(true)
+    renumber(room, 'ann', 214)
+    room.send('open_lot')
+    room.send('hammer_lot')
+    room.expectSound()
+  })
+
+  it("LIVE3: keeps an underbidder among the losers when the winner has that bidder's old number", () => {
+    const room = new Saleroom()
+    room.leave('ann', 400)
+    room.leave('bob', 150)
+    room.onBook('swap_paddles', { paddle: 1, withPaddle: 2, move: [] })
+    room.send('open_lot')
+    room.send('hammer_lot')
+    expect(biddersPage(room.state, id, 0, 10, ['paddle-2'])).toEqual(['bob'])
+  })
+
   it('LIVE3: follows a swap, a link, and a change from before the feature', () => {
     const room = new Saleroom()
     room.leave('ann', 400)
@@ -309,6 +352,24 @@ describe('a lot that never opened', () => {
     room.send('restart_lot')
     expect(room.lead).toEqual(['ann', 280])
     room.expectSound()
+  })
+
+  it.each([
+    ['brought forward', { opensAtMs: startMs + dayMs, closesAtMs: startMs + 2 * dayMs }],
+    ['opened later', { opensAtMs: startMs + 6 * dayMs, closesAtMs: startMs + 7 * dayMs }],
+  ])('CLERK14: opens and closes with a sale that has been %s', (_, times) => {
+    const room = new WholeSaleRoom({ opensAtMs: startMs + 5 * dayMs, closesAtMs: startMs + 7 * dayMs })
+    for (const number of ['1', '2']) room.lot(number, { durationMs: bySchedule })
+    room.ask({ type: 'cancel_auction', ...room.by('sam'), operator: false, auctionId: id })
+    expect(room.edit(times).ok).toBe(true)
+    room.finishTask()
+    expect(room.clerk('reopen_lot', '1').ok).toBe(true)
+    expect(room.view(id)).toMatchObject({
+      status: 'scheduled',
+      opensAt: times.opensAtMs,
+      closesAt: times.closesAtMs,
+    })
+    room.check()
   })
 
   it('CLERK14: opens at its own time, with its absentee bids', () => {
