@@ -58,6 +58,8 @@ export interface AccountOptions {
   readonly house: House
   readonly store: SessionStore
   readonly reports: ReportContext
+  /** The account's `seq` before it is opened. A checkpoint knows only that of its own session's last event. */
+  readonly seq: number
   readonly clock: Clock
   /** Called with the report of each new event, which must be sent. */
   readonly onReport: (number: number, fields: readonly Field[]) => void
@@ -75,6 +77,7 @@ export class Account {
   #marketSeq: number
   /** Those who wait for the stream, with the `seq` that each needs. */
   readonly #waiting = new Map<() => void, number>()
+  #nextCatchUp: Promise<void> | undefined
   #sinceCheckpoint = 0
 
   private constructor(options: AccountOptions, from: Checkpoint) {
@@ -83,7 +86,7 @@ export class Account {
     this.reports = new Reports(options.reports, from.orders, (order) => options.store.noteEnded(order))
     this.#cursor = from.cursor
     this.#seq = from.seq
-    this.#marketSeq = from.seq
+    this.#marketSeq = Math.max(from.seq, options.seq)
   }
 
   /**
@@ -123,7 +126,16 @@ export class Account {
   }
 
   /** Resolves once everything that has happened so far is reported. Rejects with `ClientError` or `ProblemError`. */
-  async catchUp(): Promise<void> {
+  catchUp(): Promise<void> {
+    // The refusals of one batch share a read. Nobody joins one that has begun, because it may be older than their refusal.
+    this.#nextCatchUp ??= sleep(this.#options.clock, 0).then(() => {
+      this.#nextCatchUp = undefined
+      return this.#awaitPresent()
+    })
+    return this.#nextCatchUp
+  }
+
+  async #awaitPresent(): Promise<void> {
     const { house, reports } = this.#options
     const { seq } = await house.http.account(reports.marketId, { limit: 1 })
     if (seq > this.#marketSeq) await new Promise<void>((resolve) => this.#waiting.set(resolve, seq))

@@ -136,6 +136,43 @@ describe('orders', () => {
     expect(again.reports()).toEqual(['filled I 2 0 5'])
   })
 
+  test("FIX10 a cancel request is answered, although a reset has skipped another session's events", async () => {
+    const ann = await trader()
+    const order = { bookId: `${market}:gold`, number: 1, side: 'sell', quantity: 1, price: 1_000 }
+    await house.ask('/orders', { token: tokens.ann, body: order })
+    // This reject waits until the gateway has seen that order.
+    await ann.ask('35=F|11=early|41=77|55=gold|54=2')
+    ann.next = 1
+    await ann.logOn([tag.resetSeqNumFlag, 'Y'])
+    ann.send(type.logout)
+    await ann.until(() => ann.isClosed, 'the end')
+
+    const again = connect('ann', ann.next)
+    await again.logOn()
+    expect((await again.ask('35=F|11=late|41=77|55=gold|54=2')).type).toBe(type.orderCancelReject)
+  })
+
+  test('FIX5 an order of a long burst starts to wait for the exchange only when its turn is near', async () => {
+    const waiting = new Set<object>()
+    let waitingMax = 0
+    function setTimer(...[delayMs, act]: Parameters<typeof systemClock.setTimer>): () => void {
+      const cancel = systemClock.setTimer(delayMs, act)
+      if (delayMs === 15_000) waitingMax = Math.max(waitingMax, waiting.add(cancel).size)
+      return () => {
+        waiting.delete(cancel)
+        cancel()
+      }
+    }
+    await acceptor.close()
+    acceptor = await listen({ clock: { ...systemClock, setTimer } })
+
+    const bob = await trader('bob')
+    for (let number = 1; number <= 500; number++) bob.order(number, 'buy', 1, '1.00')
+    await bob.until(() => bob.reports().length === 500, 'the reports')
+    expect(waitingMax).toBeGreaterThan(100)
+    expect(waitingMax).toBeLessThan(210)
+  })
+
   test("ORDER9 a program's requests leave a FIX trader's orders alone, unless its file is for session 0", async () => {
     const listSessions = async () =>
       (await house.call(tokens.ann, 'showOwnAccount', { market })).orders.map(({ session }) => session)

@@ -162,6 +162,7 @@ export async function openSession(
         store: file,
         clock,
         onEnd: end,
+        seq: owner.seq,
         reports: { marketId, session: number, log: file.log, quoteOf },
         onReport: (at, fields) => sender.event(at, fields),
       },

@@ -1,16 +1,17 @@
 /**
  * Sends a session's orders to the exchange, in order.
  *
- *   arrived ──at once──► the client's session ──outcome──► finished
+ *   arrived ──room──► the client's session ──outcome──► finished
  *
- * No message waits here for an earlier one's outcome. The client's session merges them into batches, and keeps them in order
- * through refusals and reconnections.
+ * A message waits here only while the client's session has two full batches. That session merges the messages, and keeps them
+ * in order through refusals and reconnections.
  * Reports come from the account stream; this file answers only requests that leave no event there. A ClOrdID is written to the
  * session file before its order is sent. Source: docs/guides/fix.md, "Orders"; spec ORDER1, CLIENT27, FIX2, FIX5.
  */
 
 import type { SingleRequest } from '../../protocol/exchange/exchange.ts'
 import type { BookBody } from '../../protocol/exchange/exchange-answers.ts'
+import { ordersPerBatchMax } from '../../protocol/limits.ts'
 import { ClientError, type OrderOutcome } from '../core/index.ts'
 import type { Account } from './account.ts'
 import type { House, MarketBookCache } from './house.ts'
@@ -60,6 +61,8 @@ interface Step {
 
 /** Length of a ClOrdID. A request with a longer one is rejected. */
 const clOrdIdLengthMax = 128
+/** One batch in flight, and the next. More would gain nothing, and could time out behind the trader's own rate limit. */
+const handedOverMax = 2 * ordersPerBatchMax
 const dayMs = 86_400_000
 const unknownOrder: Rejection = {
   reason: ordRejReason.unknownOrder,
@@ -117,20 +120,30 @@ export class OrderQueue {
     const waiting = { message, number }
     this.#unfinished.add(waiting)
     this.#arrived.push(waiting)
-    if (this.#isBusy) return
-    this.#isBusy = true
-    // Wait one event-loop iteration, so that orders that arrive together share one write to the disk.
-    setImmediate(() => void this.#work())
+    this.#wake()
   }
 
   end(): void {
     this.#isOver = true
   }
 
+  /** How many of the arrived messages the client's session can be given now. */
+  #countDue(): number {
+    const handedOver = this.#unfinished.size - this.#arrived.length
+    return this.#isOver ? 0 : Math.min(this.#arrived.length, handedOverMax - handedOver)
+  }
+
+  #wake(): void {
+    if (this.#isBusy || this.#countDue() === 0) return
+    this.#isBusy = true
+    // Wait one event-loop iteration, so that orders that arrive together share one write to the disk.
+    setImmediate(() => void this.#work())
+  }
+
   async #work(): Promise<void> {
     try {
-      while (this.#arrived.length > 0 && !this.#isOver) {
-        const group = this.#arrived.splice(0)
+      while (this.#countDue() > 0) {
+        const group = this.#arrived.splice(0, this.#countDue())
         const books: (BookBody | undefined)[] = []
         for (const { message } of group) books.push(await this.#findBook(message))
         if (!this.#isOver) this.#handOver(group, books)
@@ -164,6 +177,7 @@ export class OrderQueue {
         .then(() => {
           this.#unfinished.delete(waiting)
           if (!this.#isOver) this.#parts.onDone()
+          this.#wake()
         })
         .catch((error: unknown) => this.#fail(error))
   }
@@ -213,6 +227,9 @@ export class OrderQueue {
     const earlier = store.log.cancelsOf(number)
     const isNewCancel = !earlier.includes(idOf(message))
     if (isResent(message) && !isNewCancel && account.reports.get(number) === undefined) return undefined
+    // If it had to be resent, the exchange would report the earlier cancellation as this one's, and it would get no answer.
+    if ('status' in (account.reports.find(number) ?? {})) return unknownOrder
+
     if (isNewCancel) store.noteCancels(number, [...earlier, idOf(message)])
     return { message, request: { type: 'cancel_order', number }, isNewCancel }
   }
