@@ -140,6 +140,20 @@ it('CLIENT80 the orders behind a request without a response are not placed', asy
   expect(await told).toEqual(['unreachable', 'not_placed', 'not_placed', { count: 0 }])
 })
 
+it('CLIENT27 an order whose retry is turned away is not reported as refused', async () => {
+  const { http, next, sell, tell } = open()
+  const expired = problem('token_invalid', 401)
+  const told = tell(placeOrder(http, order, async () => undefined))
+  ;(await next()).answer({ numbers: [7] })
+  ;(await next()).lose()
+  ;(await next()).answer(expired, 401)
+  expect(await told).toBe('outcome_unknown')
+
+  const first = sell(9)
+  ;(await next()).answer(expired, 401)
+  expect(await first).toBe('token_invalid')
+})
+
 it("CLIENT26 concurrent orders get their session's next numbers, and a cancellation does not overtake them", async () => {
   const { http, next } = open()
   const inSession = { ...order, session: 1 }

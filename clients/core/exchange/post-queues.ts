@@ -168,7 +168,7 @@ export class PostQueues {
         await Promise.all(calls.map((call) => awaitRetry(call, error)))
         return
       }
-      results = calls.map(({ request }) => explainMissingBook(error, request))
+      results = calls.map((call) => explainFailure(error, call))
     }
 
     for (const [at, call] of calls.entries()) {
@@ -216,6 +216,15 @@ function dropOrder({ doubtedMs, isInFlight, request, settle }: Call, why: string
       ? new ClientError('not_placed', `the order was not placed: ${why}`)
       : new ClientError('outcome_unknown', `the order may have been placed, and was not sent again: ${why}`),
   )
+}
+
+/** A retry that is turned away for its token or its rate says nothing about an earlier attempt. */
+function explainFailure(error: unknown, { doubtedMs, request }: Call): unknown {
+  const isTurnedAway = error instanceof ProblemError && [401, 429].includes(error.problem.status)
+  if (!isTurnedAway || doubtedMs === undefined) return explainMissingBook(error, request)
+
+  const message = `the request may have taken effect, and its retry got ${error.code}`
+  return new ClientError('outcome_unknown', message, { cause: error })
 }
 
 /** Ends a call that got no response, unless its caller wants another attempt. */

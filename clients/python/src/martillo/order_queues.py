@@ -175,6 +175,10 @@ def _explain(error: Exception, call: _Call) -> Exception:
     if not isinstance(error, ProblemError):
         return error
 
+    # A retry that is turned away for its token or its rate says nothing about an earlier attempt.
+    if call.doubted_ms is not None and error.problem["status"] in (401, 429):
+        return ClientError("outcome_unknown", f"the request may have taken effect, and its retry got {error.code}")
+
     has_lost_book = "bookId" not in build_body(call.path, call.body) and call.path == "/orders/batch"
     if has_lost_book and re.match(r"bookId (must|is required$)", error.problem.get("detail", "")):
         return ProblemError({**error.problem, "detail": "this server is too old for a batch with several books"})
