@@ -83,6 +83,12 @@ test.runIf(here)(
     await bob.getByRole('button', { name: /12\.50/ }).click()
     await bob.locator('[name=lots]').fill('4')
     await expect.poll(() => bob.locator('[name=price]').inputValue()).toBe('12.50')
+    // The page has not noticed yet that its line is dead. Its first order must fail now, and not wait for the line.
+    await bob.route('**/*', (route) => route.abort())
+    await bob.getByRole('button', { name: 'Buy' }).click()
+    await bob.getByText('Cannot reach the server. Check your connection.').waitFor({ timeout: 30_000 })
+    await bob.unrouteAll()
+
     const announced = ana.getByText('Has vendido 4 a un precio medio de 12,50 USD').first().waitFor()
     await bob.getByRole('button', { name: 'Buy' }).click()
     await bob.getByText('Bought 4 at an average of 12.50 USD, with a fee of 0.05 USD.').waitFor()

@@ -199,7 +199,8 @@ export function sentenceFor(error: unknown): string {
   if (error instanceof StorageBlockedError)
     return t`This browser blocks storage, so it cannot keep your secret bid. Allow cookies for this site, or use another browser.`
   if (error instanceof ClientError) {
-    if (error.code === 'unreachable') return t`Cannot reach the server. Check your connection.`
+    if (error.code === 'unreachable' || error.code === 'not_placed')
+      return t`Cannot reach the server. Check your connection.`
     if (error.code === 'outcome_unknown') return sentenceOf('outcome_unknown')
     if (error.code === 'frame_refused' && error.frameCode !== undefined) return sentenceOf(error.frameCode)
     return t`The server sent an unexpected response. Please reload the page.`

@@ -8,8 +8,10 @@ import type { AccountBody, OwnOrderBody } from '../../../protocol/exchange/excha
 import type { RejectionCode } from '../../../protocol/rejection-codes.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { type Execution, readExecutions } from '../../core/exchange/executions.ts'
+import { PostQueues } from '../../core/exchange/post-queues.ts'
 import { ClientError, placeOrder } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
+import { providePostQueues } from '../base/lazy-post-queues.ts'
 import type { NewOrder } from './trade-model.ts'
 
 const repeatMs = 1_000
@@ -50,6 +52,7 @@ export class TradeRequests {
   constructor(app: App, options: TradeRequestsOptions) {
     this.#app = app
     this.#options = options
+    providePostQueues(PostQueues)
   }
 
   /** Rejects with the server's error if the order is refused. */
