@@ -107,6 +107,7 @@ async function furnishSale() {
 
   // A new page of the router does not compile until it is listed here or in `StaffPage`.
   const visits: Visits = {
+    home: {},
     list: {},
     sales: { shows: '3 lots' },
     sale: { id },
