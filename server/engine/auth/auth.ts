@@ -48,7 +48,7 @@ export interface Identity extends Caller, SessionLimits {
   readonly issuedAtMs: number
   /** True if this deployment signed the token, and false if an identity provider did. */
   readonly isOwn: boolean
-  /** An identity provider signed the token, and the settings declare its sellers to be staff. */
+  /** A seller of the identity provider, whose sellers the settings declare to be staff. */
   readonly isProviderStaff?: true
   /** The newest sign-out that the issuing server knew (sign-outs.ts). */
   readonly seen?: number
@@ -111,8 +111,6 @@ export interface Authority {
   /** The claim that lists roles. `roles` maps its values to Martillo's roles. */
   readonly rolesClaim: string
   readonly roles: RoleMapping
-  /** Its sellers are the house's staff. */
-  readonly sellersAreStaff?: boolean
 }
 
 /**
@@ -134,6 +132,8 @@ export interface HouseSecrets {
 export interface TokenOptions extends HouseSecrets {
   readonly audience: string
   readonly authority?: Authority
+  /** The identity provider's sellers are the house's staff. */
+  readonly providerSellersAreStaff?: boolean
   /** How far clocks may differ, for `exp` and `nbf`. */
   readonly toleranceSeconds: number
   /** How many verified tokens are cached. */
@@ -432,6 +432,7 @@ export class Tokens {
     const identity = {
       ...read,
       ...this.merges.createCaller(subjectOf(read)),
+      ...this.#markProviderStaff(subjectOf(read), read.roles),
       standings: this.standings,
       expiresAtMs: Math.min(read.expiresAtMs, key.untilMs),
     }
@@ -520,9 +521,15 @@ export class Tokens {
       ...datesOf(payload),
       roles: granted,
       isOwn: false,
-      ...(authority.sellersAreStaff && granted.includes('seller') && { isProviderStaff: true }),
+      ...this.#markProviderStaff(subject, granted),
       standings: this.standings,
     }
+  }
+
+  /** The subject decides, and not the signer, because a browser's sign-in ends with a token of this deployment. */
+  #markProviderStaff(subject: SubjectId, granted: readonly Role[]): Pick<Identity, 'isProviderStaff'> {
+    const isStaff = this.#options.providerSellersAreStaff && isOutside(subject) && granted.includes('seller')
+    return isStaff ? { isProviderStaff: true } : {}
   }
 
   /**

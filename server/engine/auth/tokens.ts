@@ -54,6 +54,7 @@ export async function openTokens(options: TokenOptions): Promise<OpenedTokens> {
     ...secrets,
     audience: config.tokenAudience,
     ...(authority === undefined ? {} : { authority }),
+    providerSellersAreStaff: config.tokenSellersAreStaff,
     toleranceSeconds: config.tokenToleranceSeconds,
     cacheMax: config.tokensCachedMax,
     clock,
@@ -118,6 +119,5 @@ function authorityOf(config: ServerConfig, outside: OutsideCalls | undefined): A
     isAudienceExplicit: config.authorityAudience !== undefined,
     rolesClaim: config.tokenRolesClaim,
     roles: roleMapping(config.tokenRoles),
-    sellersAreStaff: config.tokenSellersAreStaff,
   }
 }

@@ -105,17 +105,19 @@ async function open(name: string, setup: Setup = {}) {
     return (you as Claims)['roles']
   }
 
-  async function signIn(idClaims: Claims, accessToken = 'opaque'): Promise<unknown> {
+  async function finishSignIn(idClaims: Claims, accessToken = 'opaque') {
     const { state, nonce, verifier } = (await house.ask('/sign-in/oidc/start', { method: 'POST' })).body
     issued = { access_token: accessToken, id_token: jwt({ aud: clientId, nonce, ...idClaims }) }
     const query = `code=1&state=${state}`
-    const { status, body } = await house.ask('/sign-in/oidc/finish', {
-      body: { query, state, nonce, verifier },
-    })
+    return await house.ask('/sign-in/oidc/finish', { body: { query, state, nonce, verifier } })
+  }
+
+  async function signIn(idClaims: Claims, accessToken?: string): Promise<unknown> {
+    const { status, body } = await finishSignIn(idClaims, accessToken)
     return status === 200 ? rolesOf(String(body['token'])) : status
   }
 
-  return { clientId, jwt, methods, rolesOf, signIn, log: () => house.logLines.join('') }
+  return { clientId, finishSignIn, house, jwt, methods, rolesOf, signIn, log: () => house.logLines.join('') }
 }
 
 const keycloakAccess = {
@@ -125,6 +127,21 @@ const keycloakAccess = {
   realm_access: { roles: ['offline_access', ...both] },
 }
 const cognitoAccess = { token_use: 'access', scope: 'openid profile', 'cognito:groups': both }
+
+test.each([
+  ['Google', { hd: 'example.com' }, true],
+  ['Entra', { roles: ['seller'] }, true],
+  ['Cognito', { 'cognito:groups': both }, false],
+])('SELLER11 a seller who signs in with %s in a browser (%j) is staff: %s', async (name, claims, isStaff) => {
+  const { finishSignIn, house } = await open(name)
+  async function addsGuests(token: string): Promise<boolean> {
+    const { id: saleId } = (await house.ask('/sales', { token, body: { title: 'Lamps' } })).body
+    return (await house.ask('/people', { token, body: { name: 'Gus Guest', saleId } })).status === 201
+  }
+
+  expect(await addsGuests(String((await finishSignIn(claims)).body['token']))).toBe(isStaff)
+  expect(await addsGuests(await house.plainTokenFor('sam', 'seller'))).toBe(false)
+})
 
 describe('the recipes', () => {
   test('Google', async () => {
