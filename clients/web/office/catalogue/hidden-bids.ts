@@ -2,6 +2,7 @@
 import { factsOfFormat } from '../../../../protocol/auctions/formats.ts'
 import { isHarmlessLotEdit } from '../../../../protocol/auctions/harmless-edits.ts'
 import type { StaffTermsBody } from '../../../../protocol/sales/catalogue-answers.ts'
+import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import type { App } from '../../base/app.ts'
 import { t } from '../../base/text.ts'
 
@@ -18,6 +19,11 @@ export function voidsHiddenBids(lot: Lot, patch: Readonly<Record<string, unknown
 
   const edit = { fields: Object.keys(patch), before: lot, after: { ...lot, ...patch } }
   return !isHarmlessLotEdit({ ...edit, isReverse: direction === 'falling' })
+}
+
+/** Whether edits that `voidsHiddenBids` may go ahead. Only those of an independent seller's published sale need asking. */
+export async function mayVoid(app: App, sale: SaleBody): Promise<boolean> {
+  return sale.draft === true || !isIndependentSale(sale) || (await confirmVoiding(app))
 }
 
 export function confirmVoiding(app: App): Promise<boolean> {

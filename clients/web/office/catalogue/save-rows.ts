@@ -9,7 +9,7 @@ import { t } from '../../base/text.ts'
 import { FieldError } from '../../base/ui/form.tsx'
 import { loadTerms } from '../../staff/catalogue.ts'
 import { describeConflict, readReason } from './form-parts.tsx'
-import { confirmVoiding, isIndependentSale, voidsHiddenBids } from './hidden-bids.ts'
+import { mayVoid, voidsHiddenBids } from './hidden-bids.ts'
 import { type LotValues, listChangedFields, needsReason, readLotChanges } from './lot-values.ts'
 
 export interface EditedRow {
@@ -18,12 +18,6 @@ export interface EditedRow {
   readonly changes: Partial<LotValues>
   /** Why the row was not saved. `field` is absent if no single cell is at fault. */
   readonly error?: { readonly field?: string; readonly message: string }
-}
-
-/** Only an independent seller's edit of a published lot needs asking. */
-async function mayVoid(app: App, saleId: SaleId): Promise<boolean> {
-  const sale = await app.http.sale(saleId)
-  return sale.draft === true || !isIndependentSale(sale) || (await confirmVoiding(app))
 }
 
 /**
@@ -59,8 +53,8 @@ export async function saveRows(
     reason,
     ready.some(({ current, patch }) => needsReason(current, patch)),
   )
-  if (ready.some(({ current, patch }) => voidsHiddenBids(current, patch)) && !(await mayVoid(app, saleId)))
-    return
+  const voids = ready.some(({ current, patch }) => voidsHiddenBids(current, patch))
+  if (voids && !(await mayVoid(app, await app.http.sale(saleId)))) return
 
   const entries = ready.map(({ current: { lot, version }, patch }) => ({ ...patch, lot, version }))
   for (const lots of splitBatches(entries, lotsPerBatchMax)) {

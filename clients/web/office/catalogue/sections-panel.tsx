@@ -23,6 +23,7 @@ import { Name, Panel, SelectField } from '../../staff/parts.tsx'
 import { RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { describeConflict, EditDialog, ReasonField, readReason } from './form-parts.tsx'
+import { mayVoid, voidsHiddenBids } from './hidden-bids.ts'
 import { hasEnded } from './lot-fields.tsx'
 import { formatSection, pickLots, readSection, type SectionValues } from './section-values.ts'
 import { refuseEarlierClose } from './whole-sale.ts'
@@ -117,6 +118,10 @@ function SectionForm({ catalogue, zone, id, unsaved, retake, onClose }: FormProp
       lots.map(({ terms }) => terms.lot),
     )
     const why = readReason(reason.value, hasBids(catalogue))
+    const moved = lots.filter(({ terms }) => picked.has(terms.lot) && terms.section !== section.id)
+    const voids = moved.some(({ terms }) => voidsHiddenBids(terms, { section: section.id }))
+    if (voids && !(await mayVoid(app, sale))) return
+
     const { sections: all = [], version } = sale
     const sections = old ? all.map((one) => (one === old ? section : one)) : [...all, section]
     try {

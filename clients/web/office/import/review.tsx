@@ -27,6 +27,7 @@ import { FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { needsLotTimes } from '../../staff/catalogue.ts'
 import { Name } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
+import { mayVoid, voidsHiddenBids } from '../catalogue/hidden-bids.ts'
 import { Findings } from '../findings.tsx'
 import { uploadPicture } from '../picture-upload.ts'
 import { nameColumn } from './column-list.tsx'
@@ -71,6 +72,13 @@ const isAnonymityRefused = ({ outcome, stored, terms }: PlannedLot): boolean =>
   outcome === 'refused' &&
   asksForAnonymity(Object.entries(terms.private ?? {})) &&
   findDonorCredit(Object.entries(stored?.private ?? {})) !== undefined
+
+function voidsBids({ act, differences, outcome, stored, terms }: PlannedLot): boolean {
+  if (stored === undefined || outcome !== 'changed' || act === 'withdraw') return false
+  const names = differences.map(({ field }) => field.split('.')[0] as keyof typeof terms)
+  const patch = names.filter((name) => name !== 'closesAt').map((name) => [name, terms[name]])
+  return voidsHiddenBids({ format: 'english', ...stored }, Object.fromEntries(patch))
+}
 
 function describeResult(done: readonly PlannedLot[], failures: ReadonlyMap<File, unknown>): string[] {
   return [
@@ -168,6 +176,8 @@ export function Review(props: ReviewProps): JSX.Element {
     const { reason: _placeholder, ...request } = plan.request
     const text = reason.value.trim()
     if (needsReason && text === '') throw new FieldError('import-reason', t`Enter a reason.`)
+    if (plan.lots.some(voidsBids) && !(await mayVoid(app, sale))) return
+
     const confirmed = { ...plan, request: { ...request, ...(needsReason && { reason: text }) } }
     try {
       const failures = new Map<File, unknown>()

@@ -112,9 +112,11 @@ export function EarlierSellersNotice(): JSX.Element | null {
 
   const shown = names.slice(0, 5).join(', ') + (names.length > 5 ? '…' : '')
   return (
-    <p class="office-warning" role="status">
-      {t`These sellers no longer count as staff: ${shown}. Their existing sales keep their powers until ${momentInWords(trustedUntil, undefined)}. Vouch for those who are your own people.`}{' '}
-      <Link to={{ page: 'office', section: 'marketplace' }} label={t`Sellers`} />
-    </p>
+    <div class="office-warning" role="status">
+      <p>{t`These sellers no longer count as staff: ${shown}. Their existing sales keep their powers until ${momentInWords(trustedUntil, undefined)}. Vouch for those who are your own people.`}</p>
+      <div class="actions">
+        <Link to={{ page: 'office', section: 'marketplace' }} label={t`Sellers`} />
+      </div>
+    </div>
   )
 }

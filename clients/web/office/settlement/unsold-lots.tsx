@@ -32,6 +32,7 @@ import { isRecorded, type Purchase } from '../../staff/results.ts'
 import { LotName, RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { type Register, useRegister } from '../catalogue/consignor-field.tsx'
+import { isIndependentSale } from '../catalogue/hidden-bids.ts'
 import { hasEnded } from '../catalogue/lot-fields.tsx'
 import { LotLink } from '../copies/lot-link.tsx'
 import { DisposeButtons, GoneLotsPanel, WithdrawnLotsPanel } from '../copies/unsold-actions.tsx'
@@ -183,7 +184,8 @@ function LotActions({ catalogue, lot, purchases }: UnsoldProps & { readonly lot:
 
   if (!hasEnded(terms)) {
     const lower = button(t`Lower the reserve`, (close) => <LowerReserveForm lot={lot} onDone={close} />)
-    return <Menu about={about} beside={terms.reserve !== undefined && lower} />
+    const mayLower = terms.reserve !== undefined && !(terms.hasBids && isIndependentSale(catalogue.sale))
+    return <Menu about={about} beside={mayLower && lower} />
   }
 
   const cancelled = purchases

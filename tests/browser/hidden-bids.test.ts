@@ -1,0 +1,67 @@
+/** The office warns an independent seller before an edit voids hidden bids, in Chromium. */
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import type { SubjectId } from '../../protocol/ids.ts'
+import { houseHttp } from '../support/bidder.ts'
+import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
+import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { keepSignedInPages } from '../support/signed-in-pages.ts'
+import { screens } from './views.ts'
+
+const here = hasChromium()
+const dataDir = temporaryFolder()
+let house: House
+let browser: Browser
+
+const openPage = keepSignedInPages(() => ({ browser, url: house.url }))
+
+beforeAll(async () => {
+  if (!here) return
+  house = await startHouse({ dataDir })
+  browser = await openChromium()
+})
+afterAll(async () => {
+  await browser?.close()
+  await house?.stop()
+  removeFolder(dataDir)
+})
+
+const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click()
+
+async function importHigherOpening(page: Page): Promise<void> {
+  const buffer = Buffer.from('Lot,Title,Starting bid\n1,A lamp,500')
+  await page.getByLabel('Catalogue file').setInputFiles({ name: 'lots.csv', mimeType: 'text/csv', buffer })
+  await press(page, 'Review changes')
+  await press(page, 'Import')
+}
+
+async function moveToNewSection(page: Page): Promise<void> {
+  await press(page, 'Add a section')
+  const dialog = page.getByRole('dialog')
+  await dialog.getByLabel('Title').fill('Second day')
+  await dialog.getByLabel('Kind of section').selectOption('live')
+  await dialog.getByLabel('Lots to move here').fill('1')
+  await press(page, 'Save')
+}
+
+test.runIf(here).each([
+  ['an import', importHigherOpening],
+  ['a move to a section', moveToNewSection],
+])('SELLER12 %s asks before it voids hidden bids', async (_, edit) => {
+  const operator = houseHttp(house.url, house.operatorToken())
+  const { token } = await operator.issueToken({ subject: 'sam' as SubjectId, roles: ['seller'] })
+  const seller = houseHttp(house.url, token)
+  const { id } = await seller.createSale({ title: 'Lamps', mode: 'live' })
+  await seller.batchLots(id, { lots: [{ lot: '1', title: 'A lamp', openingBid: 1_000 }] })
+  const readVersion = async () => (await seller.catalogue(id)).lots[0]?.version
+
+  const page = await openPage(token, `manage/${id}/catalogue`, {
+    viewport: screens.desktop,
+    reducedMotion: 'reduce',
+  })
+  await edit(page)
+  await page.getByText('This change could make a bid cost more.').waitFor()
+  expect(await readVersion()).toBe(1)
+
+  await press(page, 'Save and void the bids')
+  await expect.poll(readVersion).toBe(2)
+})
