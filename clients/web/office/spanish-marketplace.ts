@@ -24,8 +24,8 @@ export const spanish: Readonly<Record<string, string>> = {
     'El identificador figura en el mensaje de error que recibe.',
   'These sellers no longer count as staff: {0}. Their existing sales keep their powers until {1}. Vouch for those who are your own people.':
     'Estos vendedores ya no cuentan como personal: {0}. Sus ventas existentes conservan sus permisos hasta {1}. Avala a los que sean de tu equipo.',
-  'This change could make a bid cost more. It voids the sealed or absentee bids that may have been left on the lots concerned, and their bidders are told.':
-    'Este cambio podría encarecer una puja. Anula las pujas cerradas o en ausencia que pueda haber en los lotes afectados, y se avisa a sus postores.',
+  'This change could make a bid cost more. It voids the sealed or absentee bids that may have been left on the lots concerned.':
+    'Este cambio podría encarecer una puja. Anula las pujas cerradas o en ausencia que pueda haber en los lotes afectados.',
   'Save and void the bids': 'Guardar y anular las pujas',
   'This lot has bids, so its reserve can only be removed.':
     'Este lote tiene pujas, así que su reserva solo se puede quitar.',

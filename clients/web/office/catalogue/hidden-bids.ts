@@ -4,6 +4,7 @@ import { isHarmlessLotEdit } from '../../../../protocol/auctions/harmless-edits.
 import type { StaffTermsBody } from '../../../../protocol/sales/catalogue-answers.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import type { App } from '../../base/app.ts'
+import { promiseMail } from '../../base/mail-promise.ts'
 import { t } from '../../base/text.ts'
 
 /** Everybody who edits a sale holds this permission, unless its seller is independent. */
@@ -27,6 +28,7 @@ export async function mayVoid(app: App, sale: SaleBody): Promise<boolean> {
 }
 
 export function confirmVoiding(app: App): Promise<boolean> {
-  const question = t`This change could make a bid cost more. It voids the sealed or absentee bids that may have been left on the lots concerned, and their bidders are told.`
-  return app.ask(question, t`Save and void the bids`)
+  const question = t`This change could make a bid cost more. It voids the sealed or absentee bids that may have been left on the lots concerned.`
+  const promise = promiseMail(t`Bidders who get e-mail alerts are told.`)
+  return app.ask(`${question} ${promise}`.trim(), t`Save and void the bids`)
 }
