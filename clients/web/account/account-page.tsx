@@ -1,4 +1,4 @@
-/** The account page: registration and sign-in for a visitor, and the offers, orders and settings of a signed-in user. */
+/** The account page: registration and sign-in for a visitor, and the bills, orders and settings of a signed-in user. */
 
 import type { JSX } from 'preact'
 import type { BuyerProfileBody, SignInMethodsBody } from '../../../protocol/http/page-answers.ts'
@@ -12,8 +12,8 @@ import { ActionButton } from '../base/ui/form.tsx'
 import { Loaded } from '../base/ui/load.tsx'
 import { useLive } from '../base/ui/use-live.ts'
 import { useTitle } from '../base/ui/use-title.ts'
-import { OpenOffers } from '../invoices/account-panels.tsx'
 import { OrdersPanel, sidesOf } from '../orders/orders-panel.tsx'
+import { BillsAndOffers } from './bids-page.tsx'
 import {
   ContactPanel,
   DataPanel,
@@ -25,7 +25,6 @@ import { awaitCode } from './code-prompt.tsx'
 import { endDeviceCode } from './device-code.ts'
 import { MatchesPanel } from './matches.tsx'
 import { stopPush } from './push.ts'
-import { SecondChances } from './second-chances.tsx'
 import { StaffSignIn } from './staff-sign-in.tsx'
 import { WaitingLotsNotice } from './waiting-lots.tsx'
 import { WaysIn } from './ways-in.tsx'
@@ -76,12 +75,7 @@ function SignedIn({ identity }: { readonly identity: Identity }): JSX.Element {
     <>
       <SessionPanel identity={identity} account={known} />
       {known?.methods.email && known.buyer && <UnconfirmedEmail buyer={known.buyer} />}
-      {identity.roles.includes('bidder') && (
-        <>
-          <OpenOffers buyerId={identity.id} />
-          <SecondChances buyerId={identity.id} />
-        </>
-      )}
+      {identity.roles.includes('bidder') && <BillsAndOffers buyerId={identity.id} />}
       {sidesOf(identity).map((side) => (
         <OrdersPanel key={side} side={side} />
       ))}

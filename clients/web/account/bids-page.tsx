@@ -11,15 +11,24 @@ import { OwnBills } from '../invoices/own-bills.tsx'
 import { OwnBids } from './own-bids.tsx'
 import { SecondChances } from './second-chances.tsx'
 
+/** The panels that the account page shares with this one. Mail and pay links send buyers there. Each is hidden while it is empty. */
+export function BillsAndOffers({ buyerId }: { readonly buyerId: string }): JSX.Element {
+  return (
+    <>
+      <OwnBills buyerId={buyerId} />
+      <InvoicesAndOffers buyerId={buyerId} />
+      <SecondChances buyerId={buyerId} />
+    </>
+  )
+}
+
 export function BidsPage(): JSX.Element {
   const { id } = useApp().identity as Identity
   useTitle(t`My bids`)
   return (
     <section class="page page-narrow stack account bids-page">
       <h1>{t`My bids`}</h1>
-      <OwnBills buyerId={id} />
-      <InvoicesAndOffers buyerId={id} />
-      <SecondChances buyerId={id} />
+      <BillsAndOffers buyerId={id} />
       <OwnBids buyerId={id} />
       <a class="button" href={hashOf({ page: 'watching' })}>{t`Watch list`}</a>
     </section>

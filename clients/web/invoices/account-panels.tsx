@@ -1,4 +1,4 @@
-/** The invoices and the open offers of a buyer. Each panel is hidden while it is empty. */
+/** The invoices and the open offers on a buyer's account page. Each panel is hidden while it is empty. */
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
@@ -7,7 +7,6 @@ import { type PayerInvoice, toPayerView } from '../../../protocol/office/billing
 import type { PurchaseOffer } from '../../../protocol/office/billing/resale.ts'
 import { listBuyerInvoices } from '../../core/billing/invoices.ts'
 import { answerOffer, listBuyerOffers } from '../../core/billing/resale.ts'
-import type { HouseHttp } from '../../core/index.ts'
 import { allPages } from '../base/all-pages.ts'
 import { money } from '../base/money-text.ts'
 import { organisation } from '../base/organisation.ts'
@@ -26,29 +25,12 @@ import { OwnReceipts } from './own-receipts.tsx'
 /** Settled sales whose invoices appear at first, and with each "Show more". Unpaid invoices always appear. */
 const salesStep = 5
 
-async function readOpenOffers(http: HouseHttp, buyerId: string): Promise<readonly PurchaseOffer[]> {
-  const { offers } = await listBuyerOffers(http, buyerId)
-  return offers.filter(({ id, status }) => status === 'open' && isShownHere(id))
-}
-
-/** The mail with an offer leads to the account page, which has none of the other panels. */
-export function OpenOffers({ buyerId }: { readonly buyerId: string }): JSX.Element {
-  const offers = useLive((http) => readOpenOffers(http, buyerId)).data
-  return (
-    <>
-      {offers?.map((offer) => (
-        <OfferPanel key={offer.id} offer={offer} />
-      ))}
-    </>
-  )
-}
-
 export function InvoicesAndOffers({ buyerId }: { readonly buyerId: string }): JSX.Element {
   const recent = useSignal(salesStep)
   const load = useLive(
     async (http) => {
-      const [offers, pages] = await Promise.all([
-        readOpenOffers(http, buyerId),
+      const [{ offers }, pages] = await Promise.all([
+        listBuyerOffers(http, buyerId),
         allPages<string, InvoicesBody>(({ after }) =>
           listBuyerInvoices(http, buyerId, after ? { after } : { recent: recent.value }),
         ),
@@ -62,7 +44,7 @@ export function InvoicesAndOffers({ buyerId }: { readonly buyerId: string }): JS
         .filter(({ id }) => isShownHere(id))
         .map(toPayerView)
       return {
-        offers,
+        offers: offers.filter(({ id, status }) => status === 'open' && isShownHere(id)),
         invoices,
         paidForOthers,
         hasEarlier: pages[0]?.hasEarlier,
