@@ -14,6 +14,7 @@ test.each([
   [{}, {}, together, { name: 'closing', isTogether: true, open: 10 }],
   [{}, { front: '4' }, { ...together, lastAt: later + 1 }, { name: 'closing', isTogether: false, next: '4' }],
   [{ pausedAt: nowMs }, {}, undefined, { name: 'paused' }],
+  [{}, { open: 0, over: 9 }, undefined, { name: 'paused' }],
   [{ mode: 'live' }, waiting, undefined, { name: 'uncalled', toGo: 9 }],
   [
     { mode: 'live', opensAt: later },

@@ -40,6 +40,8 @@ function findState(part: Part, nowMs: number): ClockState {
   if (part.isPaused) return { name: 'paused' }
   if (calledId !== undefined) return { name: 'called', lotId: calledId, toGo: scheduled }
   if (scheduled === count && opensAt > nowMs) return { name: 'ahead', opensAt, count, isLive }
+  // Timed lots have no closing time only while each of them is paused.
+  if (closing === undefined && !isLive && scheduled === 0) return { name: 'paused' }
   if (closing === undefined) return { name: 'uncalled', toGo: count - over }
   return { name: 'closing', ...closing, next, open: count - over - scheduled }
 }
