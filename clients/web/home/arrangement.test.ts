@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { CatalogueSummary } from '../../../protocol/sales/browsing.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
-import { arrangeSales, type CurrentSale } from './arrangement.ts'
+import { arrangeSales, type CurrentSale, findOnlySale } from './arrangement.ts'
 
 const nowMs = 1_800_000_000_000
 const hourMs = 3_600_000
@@ -55,4 +55,17 @@ test('HOME1 a live sale has a row during a pause or a break, and a gala has one 
     rows: ['Gala'],
     coming: [],
   })
+})
+
+test('HOME3 a charity’s sale is its only one for three days after the end, unless every lot was withdrawn', () => {
+  const ended = { scheduled: 0, over: 10 }
+  const findTitle = (...sales: CurrentSale[]) => findOnlySale(sales, nowMs)?.sale.title
+  const silent = buildSale('Silent', { closesAt: nowMs - hourMs }, ended)
+  const live = buildSale('Live', { opensAt: nowMs - 3 * hourMs }, ended)
+  const old = buildSale('Old', { opensAt: nowMs - 100 * hourMs }, ended)
+  const calledOff = buildSale('Called off', { closesAt: nowMs + hourMs }, { ...ended, withdrawn: 10 })
+
+  expect(findTitle(silent, old, calledOff)).toBe('Silent')
+  expect(findTitle(live)).toBe('Live')
+  expect(findTitle(silent, live)).toBeUndefined()
 })

@@ -1,6 +1,8 @@
 /** Decides where each current sale stands on the home page. Pure. Source: docs/internals/spec.md HOME1. */
 import type { AuctionId } from '../../../protocol/ids.ts'
+import { currentAfterCloseMs } from '../../../protocol/limits.ts'
 import type { CatalogueSummary } from '../../../protocol/sales/browsing.ts'
+import { isEveryLotWithdrawn } from '../../../protocol/sales/called-off.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { findLiveUntil } from '../auction/sale-progress.ts'
 import { findClosingTime } from '../auction/sale-words.ts'
@@ -25,6 +27,18 @@ export interface Arrangement {
 
 export const isBeingCalled = ({ sale, summary }: CurrentSale, nowMs: number): boolean =>
   sale.pausedAt === undefined && nowMs < findLiveUntil(summary.live)
+
+export const hasLotsLeft = ({ lotIds }: CurrentSale): boolean => lotIds.length > 0
+
+/** A live sale has no closing time, so its date stands for that. */
+const hasJustEnded = ({ sale, summary }: CurrentSale, nowMs: number): boolean =>
+  !isEveryLotWithdrawn(summary) && (findClosingTime(sale) ?? sale.opensAt ?? 0) >= nowMs - currentAfterCloseMs
+
+/** The sale that a charity's address opens, if there is only one. After its last lot, guests still come to give and to pay. */
+export function findOnlySale(sales: readonly CurrentSale[], nowMs: number): CurrentSale | undefined {
+  const [only, second] = sales.filter((current) => hasLotsLeft(current) || hasJustEnded(current, nowMs))
+  return second === undefined ? only : undefined
+}
 
 /** The lots that are open or paused. */
 const countRunning = ({ summary }: CurrentSale): number => summary.count - summary.over - summary.scheduled

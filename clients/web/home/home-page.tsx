@@ -16,7 +16,7 @@ import { useModule } from '../base/ui/use-module.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { currentLots, SearchBar } from '../browse/list-filters.tsx'
 import { LotList } from '../browse/list-page.tsx'
-import { type Arrangement, arrangeSales, type CurrentSale } from './arrangement.ts'
+import { type Arrangement, arrangeSales, type CurrentSale, findOnlySale, hasLotsLeft } from './arrangement.ts'
 import { CalledLot } from './called-lot.tsx'
 import { ComingSales } from './coming-sales.tsx'
 import { LotRow, RowHead, SaleRow } from './lot-row.tsx'
@@ -29,16 +29,18 @@ const booksShown = 3
 
 export function HomePage(): JSX.Element {
   useTitle(t`Auctions`)
+  const { session } = useApp()
   const load = useLive(async (http) => {
     const [sales, { organisation }] = await Promise.all([readCurrentSales(http), http.signInMethods()])
-    return { sales, isCharity: organisation.kind === 'charity' }
+    const only = organisation.kind === 'charity' ? findOnlySale(sales, session.serverNowMs()) : undefined
+    return { sales: sales.filter(hasLotsLeft), only }
   })
 
   // Only the first response counts, so that the page never leaves under a reader.
   const arrival = useRef(load.data)
   arrival.current ??= load.data
-  const [only, second] = arrival.current?.isCharity ? arrival.current.sales : []
-  if (only !== undefined && second === undefined) return <OpenSale id={only.sale.id} />
+  const only = arrival.current?.only
+  if (only !== undefined) return <OpenSale id={only.sale.id} />
 
   return (
     <section class="page browse home">

@@ -21,11 +21,10 @@ async function readCurrentSale(http: HouseHttp, sale: SaleBody): Promise<Current
   return { sale, summary, lotIds: numbers.map((number) => lotIdOf(sale.id, number)) }
 }
 
-/** The sales that have a lot left, newest first. The server alone cannot tell that a live sale has finished. */
+/** Newest first. Some may have no lot left, because the server alone cannot tell that a live sale has finished. */
 export async function readCurrentSales(http: HouseHttp): Promise<readonly CurrentSale[]> {
   const listed = await readSales(http, salesSearched, 'true')
-  const sales = await Promise.all(listed.map((sale) => readCurrentSale(http, sale)))
-  return sales.filter(({ lotIds }) => lotIds.length > 0)
+  return await Promise.all(listed.map((sale) => readCurrentSale(http, sale)))
 }
 
 /** The open auctions outside any sale that close first. */

@@ -1,6 +1,6 @@
 /** The HTTP handler that lists sales. Source: docs/reference/protocol.md, "Sales". */
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
-import { pageLimitDefault } from '../../../protocol/limits.ts'
+import { currentAfterCloseMs, pageLimitDefault } from '../../../protocol/limits.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import type { SaleBody, SalesBody } from '../../../protocol/sales/sale-answers.ts'
 import { placeOfSale, reads, type SaleView } from '../../../state-cluster/index.ts'
@@ -12,9 +12,6 @@ import type { Call } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { readAllSales } from '../directory/all-sales.ts'
 import { saleBody } from './sale-bodies.ts'
-
-/** A sale stays current this long after its closing time, while its guests look up the results. */
-const currentAfterCloseMs = 3 * 86_400_000
 
 const isCurrent = ({ lots, stage, terms }: SaleView, nowMs: number): boolean =>
   stage !== 'draft' && lots > 0 && (terms.closesAtMs ?? nowMs) >= nowMs - currentAfterCloseMs
