@@ -111,7 +111,7 @@ export class LostRooms {
       if (this.#hold?.hasBidder === false) return true
       loss.firstBidderMs = atMs
       loss.untilMs = this.#hold?.untilMs ?? 0
-      return this.#hold !== undefined && atMs - loss.atMs < tenMinutesMs
+      return this.#hold !== undefined
     }
 
     loss.isBack = 2 * this.#countConnected(model, loss) >= loss.bidders.size

@@ -100,18 +100,26 @@ export function adoptEarlierWaits(state: DomainState): void {
     if (hold.ordinalAtLoss === undefined) recovery.noteHold(adoptHold(state, hold))
 
   if (recovery.lostBidders === undefined) return
-  const adopted = listFollowed(state).map(
-    ({ bidders, lostAtMs, saleId }): LostGroup => ({
-      ...(saleId !== undefined && { saleId, isApart: true }),
-      stage: 'lost',
-      bidders,
-      lostAtMs,
-      seenMs: lostAtMs,
-      lastOrdinal: state.auctions.made.auctions,
-    }),
-  )
+  const adopted = listFollowed(state).map((loss) => adoptLoss(state, loss))
   recovery.noteLostGroups([...adopted, ...(recovery.lostGroups ?? [])])
   recovery.noteLostBidders([])
+}
+
+function adoptLoss({ auctions }: DomainState, loss: LostBidders): LostGroup {
+  const { bidders, lostAtMs, saleId, untilMs } = loss
+  const lost: LostGroup = {
+    ...(saleId !== undefined && { saleId, isApart: true }),
+    stage: 'lost',
+    bidders,
+    lostAtMs,
+    seenMs: lostAtMs,
+    lastOrdinal: auctions.made.auctions,
+  }
+  if (untilMs === undefined) return lost
+
+  // A bidder has ended the hold already, and the loss was to be forgotten ten minutes after that.
+  const reachedMs = Math.max(0, untilMs - longInterruptionMs)
+  return { ...lost, stage: 'returning', wait: { reachedMs, untilMs: reachedMs } }
 }
 
 /**

@@ -79,16 +79,22 @@ it('FAIR16 a large sale waits in batches, and no lot closes or drifts meanwhile'
   expect(house.lose().wait(100).visitAlone().wait(245).listCloses()).toEqual([250, 250, 250])
 })
 
-it('FAIR16 nothing waits for the others if the first bidder comes ten minutes after the loss', () => {
-  const house = new UnreachableHouse()
-  house.lot('4', { durationMs: dayMs })
-  house
-    .lose()
-    .wait(601)
-    .skip(day - 400)
-  house.wait(day - 40).visitAlone()
-  expect(house.wait(day + 1).view(lot('4'))).toMatchObject({ status: 'passed', closesAt: startMs + dayMs })
-})
+it.each([
+  { backAt: 480, firstBidderAt: 660 },
+  { backAt: 660, firstBidderAt: 670 },
+  { backAt: 2, firstBidderAt: 670 },
+])(
+  'FAIR16 lots wait for the others however late the first bidder is: a start after $backAt s, and a bidder after $firstBidderAt s',
+  ({ backAt, firstBidderAt }) => {
+    const house = new UnreachableHouse()
+    house.auction('item', { durationMs: 700_000 })
+    crash(house, backAt).wait(firstBidderAt).visitAlone()
+
+    expect(house.wait(firstBidderAt + 100).view('item').status).toBe('open')
+    expect(ownersView(house.state).unreachableItems).toMatchObject([{ auctionId: 'item' }])
+    expect(ownersView(house.wait(firstBidderAt + 400).state).unseenCloses).toHaveLength(1)
+  },
+)
 
 it('FAIR17 a room is the people with an accepted bid in a sale that closes soon', () => {
   const house = new UnreachableHouse()
@@ -176,6 +182,16 @@ it('FAIR26 one bidder ends the whole wait until the feature is on, and a running
   const switched = switchOn(switchOff(new UnreachableHouse()).lose().wait(50))
   switched.wait(100).visitAlone().wait(300).check()
   expect(switched.listCloses()[0]).toBe(250)
+})
+
+it('FAIR26 lots wait for the others if the feature is switched on after the hold has ended', () => {
+  const house = switchOff(new UnreachableHouse().wait(21))
+  house.lot('4', { durationMs: 80_000 })
+  house.lose().wait(26).visitAlone().wait(70)
+  expect(house.state.recovery.holds).toBeUndefined()
+
+  switchOn(house).wait(300).check()
+  expect(readClose(house, lot('4'))).toBe(176)
 })
 
 it('FAIR26 a hold that has outlived its lots ends when the feature is switched on', () => {

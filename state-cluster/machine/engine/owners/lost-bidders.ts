@@ -123,9 +123,8 @@ function advanceGroup(context: ApplyContext, lost: LostGroup): LostGroup | undef
 
 function awaitFirstBidder({ atMs, state }: ApplyContext, lost: LostGroup): LostGroup | undefined {
   const hold = state.recovery.findHold(findHoldId(lost))
-  if (hold !== undefined && hold.stage !== 'reached') return lost
-  // After so long the bidders have left, and nobody expects most of them back.
-  if (hold === undefined || atMs - lost.seenMs >= longInterruptionMs) return undefined
+  if (hold === undefined) return undefined
+  if (hold.stage !== 'reached') return lost
 
   const { lastOrdinal = lost.lastOrdinal, untilMs } = hold
   return { ...lost, stage: 'returning', lastOrdinal, wait: { reachedMs: atMs, untilMs } }
