@@ -188,7 +188,7 @@ export async function furnish(house: House): Promise<Views> {
     ['sale', `sale/${id}?sort=closing`, 'Remaining', 'Pendientes'],
     ['sale-ahead', `sale/${await createLiveSale(abe)}`, 'Starts in 20 days', 'Empieza en 20 días'],
     ['bids', 'bids', 'Your bill', 'Tu total'],
-    ['account', 'account', 'Add webhook', 'Añadir webhook', 'summary'],
+    ['account', 'account', 'Add webhook', 'Añadir webhook', 'summary:has-text("webhooks")'],
     ['order', `order/${order}`, 'Delivered', 'Entregado'],
     ['receipt', `receipt/${second}`, 'Save this receipt', 'Guardar este comprobante'],
     ['verify', 'verify', 'Check the proof', 'Comprobar la prueba'],
