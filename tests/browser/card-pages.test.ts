@@ -170,7 +170,7 @@ describe.runIf(hasChromium())('card pages', () => {
   })
 
   test('a declined buyer pays in Spanish while a cashier takes cash, and staff return the overpayment', async () => {
-    const page = await open(tokens.Ben, 'bids', 'phone', 'es-ES')
+    const page = await open(tokens.Ben, 'account', 'phone', 'es-ES')
     await waitForText(page, /Tu tarjeta fue rechazada.*Paga antes del/)
     await expect.poll(() => page.locator('body').textContent()).not.toContain('insufficient')
     await inspect(page, 'declined-es')

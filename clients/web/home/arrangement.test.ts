@@ -57,13 +57,13 @@ test('HOME1 a live sale has a row during a pause or a break, and a gala has one 
   })
 })
 
-test('HOME3 a charity’s sale is its only one for three days after the end, unless every lot was withdrawn', () => {
-  const ended = { scheduled: 0, over: 10 }
+test('HOME3 a charity’s sale is its only one for three days after the end, if it has sold a lot', () => {
+  const ended = { scheduled: 0, over: 10, sold: 7 }
   const findTitle = (...sales: CurrentSale[]) => findOnlySale(sales, nowMs)?.sale.title
   const silent = buildSale('Silent', { closesAt: nowMs - hourMs }, ended)
   const live = buildSale('Live', { opensAt: nowMs - 3 * hourMs }, ended)
   const old = buildSale('Old', { opensAt: nowMs - 100 * hourMs }, ended)
-  const calledOff = buildSale('Called off', { closesAt: nowMs + hourMs }, { ...ended, withdrawn: 10 })
+  const calledOff = buildSale('Called off', { closesAt: nowMs + hourMs }, { ...ended, sold: 0 })
 
   expect(findTitle(silent, old, calledOff)).toBe('Silent')
   expect(findTitle(live)).toBe('Live')

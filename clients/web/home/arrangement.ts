@@ -2,7 +2,6 @@
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { currentAfterCloseMs } from '../../../protocol/limits.ts'
 import type { CatalogueSummary } from '../../../protocol/sales/browsing.ts'
-import { isEveryLotWithdrawn } from '../../../protocol/sales/called-off.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { findLiveUntil } from '../auction/sale-progress.ts'
 import { findClosingTime } from '../auction/sale-words.ts'
@@ -32,7 +31,7 @@ export const hasLotsLeft = ({ lotIds }: CurrentSale): boolean => lotIds.length >
 
 /** A live sale has no closing time, so its date stands for that. */
 const hasJustEnded = ({ sale, summary }: CurrentSale, nowMs: number): boolean =>
-  !isEveryLotWithdrawn(summary) && (findClosingTime(sale) ?? sale.opensAt ?? 0) >= nowMs - currentAfterCloseMs
+  summary.sold > 0 && (findClosingTime(sale) ?? sale.opensAt ?? 0) >= nowMs - currentAfterCloseMs
 
 /** The sale that a charity's address opens, if there is only one. After its last lot, guests still come to give and to pay. */
 export function findOnlySale(sales: readonly CurrentSale[], nowMs: number): CurrentSale | undefined {
