@@ -334,9 +334,11 @@ test.runIf(here)('unsent lots follow their owner into a merged record', async ()
   const duplicate = await register()
   const { id } = await createSale()
   const page = await browser.newPage(phone)
-  async function signIn(subject: string): Promise<void> {
+  async function signIn(subject: typeof kept.id): Promise<void> {
     await http.send('PUT', `/sales/${id}/staff/${subject}`, { jobs: ['manager'] })
-    await page.goto(`${house.url}/#/sign-in/${await tokenFor(house, subject, 'seller')}`)
+    // Vouching would make the duplicate a seller, whose record a merge keeps.
+    const { token } = await http.issueToken({ subject, roles: ['seller'] })
+    await page.goto(`${house.url}/#/sign-in/${token}`)
     await page.waitForURL((url) => !url.hash.includes('sign-in'))
     await page.goto(`${house.url}/#/manage/${id}/catalogue`)
   }
