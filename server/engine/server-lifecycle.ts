@@ -7,6 +7,7 @@
  */
 
 import type { CancelTimer } from '../../lib/runtime/clock.ts'
+import type { Arrivals } from './arrivals.ts'
 import type { Revocations } from './auth/revocations.ts'
 import type { OpenedTokens } from './auth/tokens.ts'
 import { warmUp } from './auth/warm-up.ts'
@@ -28,6 +29,7 @@ const tendMsMin = 25
 interface LifecycleParts extends Receivers {
   readonly tokens: OpenedTokens
   readonly revocations: Revocations
+  readonly arrivals: Arrivals
   readonly delivery: Delivery
   readonly live: LiveUpdates
   readonly cutOff: CutOffWatch
@@ -99,11 +101,11 @@ export class ServerLifecycle {
    */
   async open(): Promise<void> {
     const { config, logger } = this.#options
-    const { cutOff, delivery, follow, gateway, groups, jobs, revocations, tokens } = this.#parts
+    const { arrivals, cutOff, delivery, follow, gateway, groups, jobs, revocations, tokens } = this.#parts
 
     this.#endFeeds = groups.map(follow)
     try {
-      await revocations.look()
+      await Promise.all([revocations.look(), arrivals.look()])
       await warmUp(tokens.tokens)
       this.#listener = await listen(this.#options, this.#parts)
     } catch (error) {

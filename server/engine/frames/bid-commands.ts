@@ -40,7 +40,7 @@ function readSeen({
 export function buildBidCommand(
   bid: BidRequest | LoweringRequest,
   subject: SubjectId,
-  arrivals: Arrivals,
+  arrivals: Pick<Arrivals, 'stamp'>,
 ): Command {
   const { ageMs, auctionId, requestId } = bid
   // An age of 0 means a first attempt.
@@ -49,7 +49,7 @@ export function buildBidCommand(
   switch (bid.type) {
     case 'place_bid': {
       const { amount, kind = 'max', type } = bid
-      const arrival = arrivals.stamp()
+      const arrival = arrivals.stamp(auctionId)
       return {
         type,
         subject,
