@@ -204,3 +204,21 @@ it('ORDER9 `order cancel` finds an order in any session, and asks if several hav
   expect(await listSessions()).toEqual([17])
   expect([(await cancel()).code, (await cancel()).code]).toEqual([0, 1])
 })
+
+it('ORDER9 a repeated `--number` places nothing if its first attempt went to session 0', async () => {
+  const bookId = await openMarket(house)
+  const token = await house.tokenFor('ann', 'bidder')
+  const file = join(house.dataDir, 'repeated.txt')
+  writeFileSync(file, 'sell 1 11\n')
+  const sell = ['order', 'sell', bookId, '1', '--price', '10', '--token', token, '--number']
+  const batch = ['order', 'batch', bookId, file, '--token', token, '--number']
+  await done(...sell, '1', '--session', '0')
+  await done(...batch, '2', '--session', '0')
+
+  await done(...sell, '1')
+  await done(...batch, '2')
+  await done(...sell, '3')
+
+  const { orders } = await house.call(token, 'showOwnAccount', { market: bookId.replace(':gold', '') })
+  expect(orders.map(({ number, session }) => `${session}/${number}`)).toEqual(['0/1', '0/2', '18/3'])
+})

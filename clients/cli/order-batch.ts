@@ -38,9 +38,9 @@ export async function sendBatch(
 ): Promise<void> {
   const { quote } = await http.book(bookId, 0)
   const text = readSmallTextFile(file)
-  const { nextNumber, session } = await chooseSession(http, bookId, options)
-  const firstNumber = number === undefined ? nextNumber : positive('--number', number)
-  const requests = readBatch(text, file, quote, firstNumber)
+  const chosen = number === undefined ? undefined : positive('--number', number)
+  const { nextNumber, session } = await chooseSession(http, bookId, options, chosen)
+  const requests = readBatch(text, file, quote, chosen ?? nextNumber)
   let mayBeRetry = number !== undefined
   const onDoubt = (): void => {
     mayBeRetry = true

@@ -23,16 +23,25 @@ const clientNames: Readonly<Record<number, string>> = {
 export const describeSession = (session: number): string =>
   session in clientNames ? `${session} (${clientNames[session]})` : String(session)
 
-/** The session of new orders, and the next number in it. */
+/** The session of new orders, and the next number in it. `number` is the first order's, if the trader has chosen it. */
 export async function chooseSession(
   http: HouseHttp,
   bookId: string,
   options: SessionOption,
+  number: number | undefined,
 ): Promise<{ readonly session: number; readonly nextNumber: number }> {
   const given = options.session === undefined ? undefined : readSession(options.session)
   const account = await http.account(findMarket({ bookId }), { limit: 1 })
-  const session = given ?? findClientSession('commandLine', account)
+  const session = given ?? findDefaultSession(account, number)
   return { session, nextNumber: (account.numbers[session] ?? 0) + 1 }
+}
+
+/** An order from before the command line had its own session is in session 0. Anywhere else, its repeat would place it again. */
+function findDefaultSession(account: AccountBody, number: number | undefined): number {
+  const own = findClientSession('commandLine', account)
+  const { numbers } = account
+  const mayRepeatEarlier = number !== undefined && (numbers[own] ?? 0) === 0 && number <= (numbers[0] ?? 0)
+  return mayRepeatEarlier ? 0 : own
 }
 
 /** Reads an account with all its open orders. */
