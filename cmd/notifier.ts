@@ -86,7 +86,7 @@ export const notifierRole = defineRole({
       const healthToken = () => healthTokensOf(config.process, inUse.secrets)[0]
       const drill = await followClusterDrill(
         start,
-        { config: config.backup, healthToken, clock, logger, metrics },
+        { config: config.backup, healthToken, readLinkedDrill: link.readDrill, clock, logger, metrics },
         true,
       )
       const { countQueued } = await start({

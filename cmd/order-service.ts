@@ -97,7 +97,7 @@ async function run(name: ConsumerName, options: Options, connect?: (start: Start
     const healthToken = () => healthTokensOf(config.process, link?.tcp.secrets)[0]
     const drill = await followClusterDrill(
       start,
-      { ...options, config: config.backup, healthToken },
+      { ...options, config: config.backup, healthToken, readLinkedDrill: () => link?.cluster.drill },
       name !== 'orders',
     )
     stopWhenReplaced(drill, options.onFatal)

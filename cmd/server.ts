@@ -175,7 +175,7 @@ async function startParts(
   const backups = { config: config.backup, deployment: describeDeployment(config), clock, metrics, logger }
   const healthToken = () => healthTokensOf(config.process, tcp.secrets)[0]
   const nodeOptions = { ...backups, healthToken }
-  const drill = await followClusterDrill(start, nodeOptions)
+  const drill = await followClusterDrill(start, { ...nodeOptions, readLinkedDrill: () => cluster.drill })
   // A server ships only pictures. The state nodes ship the rest.
   const pictures = await start(backupService({ ...backups, folder: { drill }, source: () => undefined }))
   await startUnlessDrill(start, drill, options, async () => await pictures?.start())

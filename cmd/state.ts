@@ -201,7 +201,10 @@ async function startNode(options: Options, keys: Followed<TcpOptions>): Promise<
   }
   const resuming = await ResumingNode.open({
     open: (port, onFatal) =>
-      openStateNode(nodeOptions(options, { tcp, port, onFatal, note, onRare, onTraces })),
+      openStateNode({
+        ...nodeOptions(options, { tcp, port, onFatal, note, onRare, onTraces }),
+        readDrill: () => folder.readState(),
+      }),
     port: config.state.port,
     dataDir,
     hasRoom,
@@ -239,6 +242,7 @@ async function startNode(options: Options, keys: Followed<TcpOptions>): Promise<
     }),
   }).catch(closeAndThrow)
   folder.drill.whenOff(() => void backup?.start())
+  if (folder.drill.reason === 'requested') folder.drill.whenOff(() => resuming.node?.greetAgain())
   const { host, port, clusterId } = resuming
   logger.info('state_listening', { nodeId, clusterId, host, port, dataDir })
   const url = `tcp://${host}:${port}`

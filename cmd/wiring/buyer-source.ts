@@ -57,6 +57,8 @@ interface LinkParts {
 export interface OptionalBuyers {
   /** `undefined` until the state nodes have been reached. */
   current(): BuyerSource | undefined
+  /** What the state nodes have said of drill mode. */
+  readDrill(): string | undefined
   /** Until `close`, tells the state nodes the queue's length, for the view of the cluster. */
   reportQueue(count: () => Promise<number>): Promise<void>
   close(): Promise<void>
@@ -93,6 +95,7 @@ export async function linkBuyers(parts: LinkParts): Promise<OptionalBuyers> {
     })
   return {
     current: () => link?.buyers,
+    readDrill: () => link?.cluster.drill,
     async reportQueue(count) {
       while (!closing.signal.aborted) {
         // The consumer logs a queue that fails. Here the count merely expires.

@@ -3,6 +3,8 @@
  *
  * Each node records drill mode in its own folder. It has ended once any node says so, and a node that missed the end is told.
  * A replacement is the exception: one node finds the mark, and that counts until an operator overrules it.
+ *
+ * A trial is also announced on the cluster link, so that it holds a process that reaches no health port.
  */
 import { z } from 'zod'
 import { sleep } from '../../lib/runtime/clock.ts'
@@ -25,9 +27,16 @@ const nodeStatus = z.object({
   backup: z.object(backupHealth.shape).optional(),
 })
 
+type NodeStatus = z.infer<typeof nodeStatus>
+
 interface ClusterOptions extends DrillParts {
   readonly config: Pick<BackupConfig, 'backupNodes' | 'drill'>
   readonly healthToken: () => string | undefined
+}
+
+interface FollowOptions extends ClusterOptions {
+  /** What the nodes have said of drill mode on this process's link, if it has one. */
+  readonly readLinkedDrill: () => string | undefined
 }
 
 /** Resolves with `undefined` if the node is down or refuses. */
@@ -42,7 +51,7 @@ const endOnNode = (options: ClusterOptions, url: string): Promise<unknown> =>
   callNode(options, 'DELETE', new URL('/drill', url))
 
 /** The status of each node that responds. */
-async function readNodes(options: ClusterOptions): Promise<readonly z.infer<typeof nodeStatus>[]> {
+async function readNodes(options: ClusterOptions): Promise<readonly NodeStatus[]> {
   const urls = options.config.backupNodes
   const all = await Promise.all(
     urls.map(
@@ -65,7 +74,13 @@ export async function readClusterBackup(options: ClusterOptions): Promise<Backup
   return found.find((health) => health?.lagMs !== undefined) ?? others ?? { state: 'off' }
 }
 
-function findReason(nodes: readonly z.infer<typeof nodeStatus>[]): DrillReason | undefined {
+/** Only a trial that somebody asked for counts: a process could not end a mere suspicion without the health ports. */
+function readLinkedTrial({ readLinkedDrill }: FollowOptions): NodeStatus[] {
+  const drill = readLinkedDrill()
+  return drill === 'requested' || drill === 'setting' || drill === 'ended' ? [{ drill }] : []
+}
+
+function findReason(nodes: readonly NodeStatus[]): DrillReason | undefined {
   const isGiven = (state: string): boolean => nodes.some((node) => node.drill === state)
   return isGiven('ended') && !isGiven('replaced') ? undefined : drillReasons.find(isGiven)
 }
@@ -73,7 +88,7 @@ function findReason(nodes: readonly z.infer<typeof nodeStatus>[]): DrillReason |
 /** `mayBeCutOff`: a network policy may keep this role from the health ports, so it asks only once. */
 export async function followClusterDrill(
   start: StartService,
-  options: ClusterOptions,
+  options: FollowOptions,
   mayBeCutOff = false,
 ): Promise<Drill> {
   const { clock, config, logger } = options
@@ -81,28 +96,35 @@ export async function followClusterDrill(
   for (let attempt = 1; nodes.length === 0 && config.backupNodes.length > 0; attempt++) {
     if (mayBeCutOff || attempt === firstAttempts) {
       logger[mayBeCutOff ? 'info' : 'warn']('drill_unknown', {
-        effect: 'none of MARTILLO_BACKUP_NODES responds, so drill mode is off',
+        effect:
+          'none of MARTILLO_BACKUP_NODES responds, so this process cannot learn that the cluster is replaced',
       })
       break
     }
     await sleep(clock, 500)
     nodes = await readNodes(options)
   }
-  const drill = new Drill(config.drill ? 'setting' : findReason(nodes), async () => {
+  const isTrial = findReason(readLinkedTrial(options)) !== undefined
+  const addTrial = (found: readonly NodeStatus[]): readonly NodeStatus[] =>
+    isTrial ? [...found, ...readLinkedTrial(options)] : found
+  const drill = new Drill(config.drill ? 'setting' : findReason(addTrial(nodes)), async () => {
     const results = await Promise.all(config.backupNodes.map((url) => endOnNode(options, url)))
     if (results.every((result) => result === undefined))
-      throw new BackupError('none of MARTILLO_BACKUP_NODES could record the end of drill mode')
+      throw new BackupError(
+        "no state node recorded the end of drill mode: give this server the nodes' health addresses in MARTILLO_BACKUP_NODES",
+      )
   })
   announceDrill(drill, options)
   const isCutOff = config.backupNodes.length === 0 || (mayBeCutOff && nodes.length === 0)
-  if (isCutOff || drill.reason === 'setting') return drill
+  if ((isCutOff && !isTrial) || drill.reason === 'setting') return drill
   async function turn(): Promise<boolean> {
     const before = drill.reason
     const current = await readNodes(options)
-    const reason = findReason(current)
+    const reason = findReason(addTrial(current))
     // The node that gave the reason may be down, and a response may be older than an operator's decision.
     const isKnown =
-      reason !== undefined || (before !== 'replaced' && current.some((node) => node.drill === 'ended'))
+      reason !== undefined ||
+      (before !== 'replaced' && addTrial(current).some((node) => node.drill === 'ended'))
     if (drill.reason === before && (isKnown || current.length === config.backupNodes.length))
       drill.follow(reason)
     return false

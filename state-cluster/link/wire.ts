@@ -279,6 +279,8 @@ const welcome = message('link welcome', {
   members: list(member, membersMax),
   /** Fallback for release 0.12.0, whose nodes still send this field. Nothing reads it. */
   reportsKeys: added(flag),
+  /** Why the node is in drill mode, or `ended`. */
+  drill: added(text()),
 })
 export type Welcome = ValueOf<typeof welcome>
 

@@ -83,6 +83,8 @@ export interface StateNodeOptions extends HostOptions {
   readonly network?: Pick<NodePorts, 'dial' | 'listen'>
   /** Default: the real clock, disk and network. */
   readonly ports?: NodePorts
+  /** The state of drill mode, which each client is told when it connects. */
+  readonly readDrill?: () => string | undefined
   /** Logs events for the operator. */
   readonly note: (event: NodeNote, facts: Readonly<Record<string, unknown>>) => void
 }
@@ -137,6 +139,8 @@ export interface StateNode {
   /** All state and history as of now, as a stream of bytes for `restoreBackup`. */
   backup(): AsyncIterable<Uint8Array>
   readonly backupSource: BackupSource
+  /** Makes the clients connect again, so that they learn a new result of `readDrill`. */
+  greetAgain(): void
   /** Transfers leadership of its groups, then stops. */
   close(): Promise<void>
 }
@@ -341,6 +345,7 @@ export class OpenNode implements StateNode {
         incarnationOf: (other) => network.helloOf(other)?.incarnation,
       }),
       peers: network,
+      readDrill: options.readDrill,
       fault: (remote, cause) => this.#noteLinkFault(remote, cause),
     })
     this.#serverWatch = new ServerWatch({
@@ -362,6 +367,10 @@ export class OpenNode implements StateNode {
 
   get address(): Address {
     return this.#acceptor?.address ?? this.#options.listen
+  }
+
+  greetAgain(): void {
+    this.#link.greetAgain()
   }
 
   async open(hello: Hello): Promise<void> {

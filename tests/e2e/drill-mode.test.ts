@@ -96,15 +96,18 @@ test('BACKUP8, BACKUP9, BACKUP10, BACKUP11: a copy sends and charges nothing unt
   expect(await readStatus(second.url, token)).toMatchObject({ drill: 'source_running' })
 })
 
-test('BACKUP10, BACKUP11: the servers of a cluster take drill mode and a replacement from a node, and end it together', async () => {
-  const folder = folderForTest()
+/** Restores a backup for a trial, into a cluster of one node and two servers. */
+async function openTrialCluster(
+  folder: string,
+  healthPort: number,
+  env: NodeJS.ProcessEnv,
+): Promise<TestCluster> {
   const real = await houseForTest({ dataDir: join(folder, 'data') })
   await createLot(real.url, real.operatorToken())
   const file = join(folder, 'backup.tar.gz')
   await runJson(['backup', file, '--url', real.url, '--data', real.dataDir])
   await real.stop()
   const port = await freePort()
-  const healthPort = await freePort()
   const dataDir = join(folder, 'node')
   await runJson([
     'restore',
@@ -119,15 +122,41 @@ test('BACKUP10, BACKUP11: the servers of a cluster take drill mode and a replace
   ])
   const cluster = await TestCluster.open({
     nodes: 1,
-    env: {
-      MARTILLO_BACKUP_NODES: `http://127.0.0.1:${healthPort}`,
-      MARTILLO_BACKUP_TO: join(folder, 'backups'),
-    },
+    env,
     dataDirOf: (name) => (name === 'node-1' ? dataDir : undefined),
     envOf: (name) =>
       name === 'node-1' ? { MARTILLO_CLUSTER: 'copy', MARTILLO_HEALTH_PORT: String(healthPort) } : {},
   })
   onTestFinished(() => cluster.close())
+  return cluster
+}
+
+test('BACKUP10: a trial holds servers that know no health port, until a node ends it', async () => {
+  const healthPort = await freePort()
+  const healthToken = 'a-health-token-of-at-least-32-characters'
+  const cluster = await openTrialCluster(folderForTest(), healthPort, { MARTILLO_HEALTH_TOKEN: healthToken })
+  const [url = ''] = cluster.serverUrls
+  const token = cluster.operatorToken()
+  expect(await readStatus(url, token)).toMatchObject({ drill: 'requested' })
+  expect((await call(url, 'POST', '/house/end-drill', { token })).body).toMatchObject({
+    status: 503,
+    detail: expect.stringContaining('MARTILLO_BACKUP_NODES'),
+  })
+
+  const ended = await call(`http://127.0.0.1:${healthPort}`, 'DELETE', '/drill', { token: healthToken })
+  expect(ended.status).toBe(200)
+  await expect
+    .poll(() => readStatus(url, token), { timeout: 30_000 })
+    .toEqual({ continuous: { state: 'unknown' } })
+})
+
+test('BACKUP10, BACKUP11: the servers of a cluster take drill mode and a replacement from a node, and end it together', async () => {
+  const folder = folderForTest()
+  const healthPort = await freePort()
+  const cluster = await openTrialCluster(folder, healthPort, {
+    MARTILLO_BACKUP_NODES: `http://127.0.0.1:${healthPort}`,
+    MARTILLO_BACKUP_TO: join(folder, 'backups'),
+  })
   const [first = '', second = ''] = cluster.serverUrls
   const token = cluster.operatorToken()
   expect(await readStatus(second, token)).toEqual({ continuous: { state: 'starting' }, drill: 'requested' })

@@ -67,6 +67,8 @@ export interface LinkServiceOptions {
   readonly members?: MembershipAdmin
   /** Absent: this node forwards nothing. */
   readonly peers?: PeerCaller
+  /** The state of drill mode, which each client is told when it connects. */
+  readonly readDrill?: (() => string | undefined) | undefined
   /** Logs a client that broke the protocol, or could not be answered (`answer_failed`). */
   readonly fault: (remote: string, cause: TransportError) => void
 }
@@ -130,7 +132,7 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
     return sumOf(this.#sessions, (session) => session.waitingBytes)
   }
 
-  /** Closes every connection, so that clients reconnect and learn this node's current cluster id. */
+  /** Closes every connection, so that clients reconnect and learn this node's current cluster id and drill mode. */
   greetAgain(): void {
     for (const session of [...this.#sessions]) session.close()
   }
@@ -177,7 +179,9 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
 
   #greet(session: LinkSession): void {
     const { groups } = this.#backend
-    session.push(frameKinds.linkWelcome, encodeWelcome({ groups, members: this.#backend.members() }))
+    const drill = this.#options.readDrill?.()
+    const welcome = { groups, members: this.#backend.members(), ...(drill !== undefined && { drill }) }
+    session.push(frameKinds.linkWelcome, encodeWelcome(welcome))
     for (const groupId of groups) session.push(frameKinds.linkLeader, this.#encodeLeader(groupId))
   }
 
