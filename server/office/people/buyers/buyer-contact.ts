@@ -45,7 +45,7 @@ export async function refuseMissingContact(
 
 /**
  * A command field that makes the state machine check the buyer's own token again. Otherwise a request that is in flight
- * while the owner of the address verifies it could still redirect the account's mail or webhooks.
+ * during a revocation, or while the owner of the address verifies it, could still redirect the account's mail or webhooks.
  */
 export function guardByToken(
   identity: Identity | undefined,
@@ -58,9 +58,6 @@ export function guardByToken(
     !isBuyerSession(identity)
   )
     return {}
-  const mayHaveEnded =
-    (person.email ?? person.mobile ?? person.isPhoneListed) !== undefined || person.tokensValidAfterMs > 0
-  if (!mayHaveEnded) return {}
 
   // A session that a correction has spared counts as issued just after it, so the next one still refuses the command.
   const sparedAtMs = person.spared && !isEndedSession(identity, person) ? person.tokensValidAfterMs + 1 : 0

@@ -1,5 +1,5 @@
 /** Law 9: a webhook that a stolen token may have added does not outlive the revocation. */
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { reads } from '../../../../state-cluster/index.ts'
 import { listTargets } from '../../../engine/jobs/entry-recipients.ts'
@@ -51,11 +51,15 @@ test('ENDPOINT5 a revocation pauses every webhook of the buyer, until each is sa
 })
 
 test('ENDPOINT5 a request that was in flight during the revocation resumes nothing', async () => {
-  const { house, id, listReceivers, must } = await registerAda()
-  await must('/tokens/revoke', { subject: id })
-  const webhook = { endpointId: 'extra', url: extra, kinds: [], isPaused: false, secret: 1, formerForMs: 0 }
-  const late = { type: 'set_endpoint', buyerId: id, ...webhook, tokenIssuedAtMs: 1 } as const
-  expect(await house.cluster.propose(house.cluster.groupOf(), late)).toMatchObject({ code: 'state_changed' })
+  const { house, id, issueToken, listReceivers } = await registerAda()
+  const token = await issueToken()
+  const propose = house.cluster.propose.bind(house.cluster)
+  vi.spyOn(house.cluster, 'propose').mockImplementation(async (groupId, command, ...rest) => {
+    if (command.type === 'set_endpoint') await propose(groupId, { type: 'revoke_tokens', subject: id })
+    return await propose(groupId, command, ...rest)
+  })
+  const late = await house.ask(`/buyers/${id}/endpoints/extra`, { token, body: { url: extra } })
+  expect(late.body).toMatchObject({ code: 'state_changed' })
   expect(await listReceivers()).toEqual([])
 })
 
