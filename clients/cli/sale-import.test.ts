@@ -392,3 +392,18 @@ it('offers to join a mixed lot, and previews groups, units and totals', async ()
   expect(stderr).toContain('closes together: lot 1 "Panels", lot 2 "Posts; Rails"')
   expect(stderr).toMatch(/lot 1 "Panels": opening bid 5\.00 USD each.*100\.00 USD/)
 })
+
+it('SELLER12 warns an independent seller before an import voids hidden bids', async () => {
+  const token = await house.plainTokenFor('shop:sue', 'seller')
+  const { body } = await house.ask('/sales', { token, body: { title: 'Attic', mode: 'live' } })
+  const id = String(body['id'])
+  const env = { MARTILLO_URL: house.server.url, MARTILLO_DATA_DIR: folder.path }
+  const decline = (opening: number) => {
+    const file = save('lots.csv', `lot,title,opening\n1,Chest,${opening}`)
+    return startVerb(['sale', 'import', id, file, '--token', token], env, async () => 'n').ended
+  }
+
+  expect([(await decline(20)).code, (await decline(10)).code]).toEqual([0, 0])
+  expect((await decline(1_000)).stderr).toContain('voids any sealed or absentee bids on these lots: 1')
+  expect(await readViews(id)).toMatchObject([{ openingBid: 1_000 }])
+})

@@ -22,6 +22,7 @@ import { letterRepeats, withAnswers } from '../spreadsheets/catalogue/numbering.
 import { isDoubt, type Problem } from '../spreadsheets/catalogue/problems.ts'
 import { type FileLots, findLikelyLots, readLots } from '../spreadsheets/catalogue/read-lots.ts'
 import { readLotViews, readSaleLots, toSaleLot } from '../spreadsheets/catalogue/sale-lots.ts'
+import { isIndependentSale, voidsBids } from '../spreadsheets/catalogue/voided-bids.ts'
 import { applyFixes } from '../spreadsheets/tables/fixes.ts'
 import { TableError, tableBytesMax } from '../spreadsheets/tables/table.ts'
 import { applyChoices, type ColumnOptions, formatColumns, listColumns } from './column-table.ts'
@@ -243,7 +244,11 @@ export async function importCatalogue(
     report(plan)
     const unfit = await warnOfUnfitPhotos(io, plan)
     printPreview(io, plan.lots, existing, currency)
-    if (!isDryRun && !target.isJson) await confirmDoubts(io, notices)
+    const mayVoid = await warnOfVoiding(io, staff, plan)
+    if (!isDryRun && !target.isJson) {
+      await confirmDoubts(io, notices)
+      if (mayVoid) await confirmVoiding(io)
+    }
 
     const done = isDryRun
       ? { lots: plan.lots, failedPhotos: unfit }
@@ -307,6 +312,25 @@ async function confirmDoubts(io: Io, notices: readonly Problem[]): Promise<void>
   if (io.prompt === undefined || !notices.some(isDoubt)) return
   if (!(await askYesOrNo(io, 'Are the groups and units in these warnings right?')))
     throw new CliFailure(exitCodes.refused, 'no lot was added or changed: correct the file, or use --cell')
+}
+
+/** Resolves with whether the import voids the hidden bids that some lots may have. */
+async function warnOfVoiding(
+  io: Io,
+  staff: HouseHttp,
+  { lots, sale }: ImportPlan<PhotoFile>,
+): Promise<boolean> {
+  const numbers = lots.filter(voidsBids).map(({ lot }) => lot)
+  // Only a request with a token shows the caller's permissions.
+  if (numbers.length === 0 || sale.draft || !isIndependentSale(await staff.sale(sale.id))) return false
+
+  note(io, `warning: this voids any sealed or absentee bids on these lots: ${numbers.join(', ')}`)
+  return true
+}
+
+async function confirmVoiding(io: Io): Promise<void> {
+  if (io.prompt !== undefined && !(await askYesOrNo(io, 'Import, and void the bids?')))
+    throw new CliFailure(exitCodes.refused, 'no lot was added or changed')
 }
 
 interface Result {

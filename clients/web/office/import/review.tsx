@@ -19,6 +19,7 @@ import type { FileLot } from '../../../spreadsheets/catalogue/lots.ts'
 import { isPublished, type MappedColumn, type Mapping } from '../../../spreadsheets/catalogue/mapping.ts'
 import type { ChosenLots } from '../../../spreadsheets/catalogue/photos.ts'
 import { readSaleLots } from '../../../spreadsheets/catalogue/sale-lots.ts'
+import { voidsBids } from '../../../spreadsheets/catalogue/voided-bids.ts'
 import { InputError, messageOf } from '../../base/errors.ts'
 import { promiseMail } from '../../base/mail-promise.ts'
 import { t } from '../../base/text.ts'
@@ -27,7 +28,7 @@ import { FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { needsLotTimes } from '../../staff/catalogue.ts'
 import { Name } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
-import { mayVoid, voidsHiddenBids } from '../catalogue/hidden-bids.ts'
+import { mayVoid } from '../catalogue/hidden-bids.ts'
 import { Findings } from '../findings.tsx'
 import { uploadPicture } from '../picture-upload.ts'
 import { nameColumn } from './column-list.tsx'
@@ -72,13 +73,6 @@ const isAnonymityRefused = ({ outcome, stored, terms }: PlannedLot): boolean =>
   outcome === 'refused' &&
   asksForAnonymity(Object.entries(terms.private ?? {})) &&
   findDonorCredit(Object.entries(stored?.private ?? {})) !== undefined
-
-function voidsBids({ act, differences, outcome, stored, terms }: PlannedLot): boolean {
-  if (stored === undefined || outcome !== 'changed' || act === 'withdraw') return false
-  const names = differences.map(({ field }) => field.split('.')[0] as keyof typeof terms)
-  const patch = names.filter((name) => name !== 'closesAt').map((name) => [name, terms[name]])
-  return voidsHiddenBids({ format: 'english', ...stored }, Object.fromEntries(patch))
-}
 
 function describeResult(done: readonly PlannedLot[], failures: ReadonlyMap<File, unknown>): string[] {
   return [
