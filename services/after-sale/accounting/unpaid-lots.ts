@@ -45,7 +45,7 @@ export async function relist(
 ): Promise<boolean> {
   const view = await soldAuction(cluster, order)
   if (view === undefined) return false
-  const { currency, format, increments, item, openingBid, softClose, tags, title } = view
+  const { currency, format, increments, item, listedAs, openingBid, softClose, tags, title } = view
   const auctionId = createHash('sha256').update(`relist ${view.id}`).digest('hex').slice(0, 20) as AuctionId
   const reply = await cluster.propose(cluster.groupOf(auctionId), {
     type: 'create_auction',
@@ -64,6 +64,7 @@ export async function relist(
       ...(order.hammer > openingBid && { reserve: order.hammer }),
       ...(item !== undefined && { item }),
       ...(softClose !== undefined && { softClose }),
+      ...(listedAs !== undefined && { listedAs }),
     },
   })
   if (reply.ok) logger.info('after_sale_relisted', { auctionId: view.id, newAuctionId: auctionId })
