@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { TestHouse } from '../../testing/test-server.ts'
-import { lotsPerSellerMax, salesPerSellerMax } from './sales-limit.ts'
+import { lotsPerSellerMax } from '../directory/seller-lots.ts'
+import { salesPerSellerMax } from './sales-limit.ts'
 
 test('SHARE5 an independent seller cannot take more than their share of the sales, and others still can', async () => {
   const house = await TestHouse.open({ settings: { requestsBurst: 10_000 } })
@@ -46,4 +47,27 @@ test('SHARE5 unfinished lots count towards a seller’s limit, in drafts, in sal
 
   await post(`/auctions/${item['id']}/close`)
   expect((await post('/auctions', terms)).status).toBe(201)
+})
+
+test('SHARE5 copies that are requested together stop at the seller’s limit', async () => {
+  const house = await TestHouse.open()
+  onTestFinished(() => house.close())
+  const token = await house.plainTokenFor('shop:greedy', 'seller')
+  const post = (path: string, body: object) => house.ask(path, { token, body })
+
+  // A copy takes these in two pages.
+  const lots = Array.from({ length: 101 }, (_, at) => ({
+    lot: String(at + 1),
+    title: 'A lamp',
+    openingBid: 1_000,
+    durationMs: 3_600_000,
+  }))
+  const draft = `/sales/${(await post('/sales', { title: 'Lamps', draft: true })).body['id']}`
+  for (const some of [lots.slice(0, 100), lots.slice(100)]) await post(`${draft}/lots/batch`, { lots: some })
+  house.cluster.state.auctions.unfinishedBySeller.set('shop:greedy', lotsPerSellerMax - 2 * lots.length)
+
+  const copies = await Promise.all(
+    ['A', 'B', 'C', 'D', 'E', 'F'].map((title) => post(`${draft}/copy`, { title, lots: 'all' })),
+  )
+  expect(copies.filter(({ body }) => body['code'] === 'limit_exceeded').length).toBeGreaterThanOrEqual(5)
 })

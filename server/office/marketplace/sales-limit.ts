@@ -7,7 +7,7 @@ import { sum } from 'es-toolkit'
 import { readPages } from '../../../lib/runtime/read-pages.ts'
 import { isId, type SubjectId } from '../../../protocol/ids.ts'
 import type { Listing } from '../../../protocol/sales/seller-standing.ts'
-import { type Cluster, ClusterError, reads, type SaleView } from '../../../state-cluster/index.ts'
+import { type Cluster, reads, type SaleView } from '../../../state-cluster/index.ts'
 import { findStanding } from '../../engine/access/policy.ts'
 import { type Policy, refuseStaff, type Verdict } from '../../engine/access/rules.ts'
 import { findSale } from '../../engine/access/sale-access.ts'
@@ -15,43 +15,31 @@ import { subjectOf } from '../../engine/auth/caller.ts'
 import { problemAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
+import { countUnfinishedLots, lotsPerSellerMax, tooManyLots } from '../directory/seller-lots.ts'
 import { readFee } from './sellers.ts'
 
 /** Drafts and practice sales count too. A group holds fifty times as many. */
 export const salesPerSellerMax = 200
 
-/** Lots and single items that have not ended, drafts included. */
-export const lotsPerSellerMax = 20_000
-
-const sumOverGroups = async (
-  cluster: Cluster,
-  read: typeof reads.salesOfSeller,
-  sellerId: SubjectId,
-): Promise<number> =>
-  sum(await Promise.all(cluster.groups.map((groupId) => cluster.read(read, { groupId, sellerId }))))
+async function countSales(cluster: Cluster, sellerId: SubjectId): Promise<number> {
+  const counts = cluster.groups.map((groupId) => cluster.read(reads.salesOfSeller, { groupId, sellerId }))
+  return sum(await Promise.all(counts))
+}
 
 const isIndependent = ({ identity }: Call, listing?: Listing): boolean =>
   findStanding(identity, listing) === 'independent'
 
 async function refuseAnotherSale(cluster: Cluster, sellerId: SubjectId): Promise<Verdict> {
-  if ((await sumOverGroups(cluster, reads.salesOfSeller, sellerId)) < salesPerSellerMax) return undefined
+  if ((await countSales(cluster, sellerId)) < salesPerSellerMax) return undefined
   return problemAnswer('limit_exceeded', {
     detail: `a seller can have ${salesPerSellerMax} sales: remove finished ones, or ask the operator to vouch for you`,
   })
 }
 
 async function refuseMoreLots(cluster: Cluster, sellerId: SubjectId, count: number): Promise<Verdict> {
-  if (count === 0) return undefined
-  const unfinished = await sumOverGroups(cluster, reads.unfinishedLots, sellerId).catch((error: unknown) => {
-    // Fallback for release 0.12.0, whose state nodes lack the read.
-    if (error instanceof ClusterError && error.code === 'unsupported') return 0
-    throw error
-  })
-  if (unfinished + count <= lotsPerSellerMax) return undefined
-
-  return problemAnswer('limit_exceeded', {
-    detail: `a seller can have ${lotsPerSellerMax} unfinished lots, drafts included: delete some, or ask the operator to vouch for you`,
-  })
+  if (count === 0 || (await countUnfinishedLots(cluster, sellerId)) + count <= lotsPerSellerMax)
+    return undefined
+  return problemAnswer('limit_exceeded', { detail: tooManyLots })
 }
 
 /** For `count` lots that would join a sale or a book. */

@@ -10,6 +10,7 @@ import { firstGroup } from '../../../engine/access/revoked.ts'
 import { derive } from '../../../engine/http/derived-ids.ts'
 import { isDebt, omitWaiting, readItems } from '../../billing/customers/positions.ts'
 import { readPeople } from '../../directory/contacts.ts'
+import { countUnfinishedLots, lotsPerSellerMax } from '../../directory/seller-lots.ts'
 import { findZone } from '../new-date.ts'
 import { type CopyWishes, copySaleTerms } from './copied-terms.ts'
 import { abandonCarrying, type Carrying, carrySomeLots, proposeStep, type StepContext } from './lot-steps.ts'
@@ -20,6 +21,8 @@ export interface Copying extends Carrying {
   /** The parts that remain, in order. */
   readonly parts: readonly ('settings' | 'guests' | 'lots')[]
   readonly listedAs?: ListedAs
+  /** The independent seller towards whose limit the lots count. */
+  readonly limitedId?: SubjectId
   readonly afterPaddle?: number
   readonly refusal?: Rejected
 }
@@ -43,8 +46,21 @@ export function copySome(
   id: string,
 ): Promise<{ readonly state: Copying; readonly isDone: boolean }> {
   const [part] = work.parts
-  if (part === 'lots') return carrySomeLots(context, work, id)
+  if (part === 'lots') return copySomeLots(context, work, id)
   return (part === 'settings' ? copySettings : copySomeGuests)(context.cluster, work)
+}
+
+/** Copies that are requested together all pass the first check of the seller's limit, so each page checks again. */
+async function copySomeLots(context: StepContext, work: Copying, id: string) {
+  const { isAbandoned, limitedId } = work
+  const isOverLimit =
+    limitedId !== undefined &&
+    !isAbandoned &&
+    (await countUnfinishedLots(context.cluster, limitedId)) > lotsPerSellerMax
+
+  return isOverLimit
+    ? abandonCarrying<Copying>({ ...work, refusal: { ok: false, code: 'limit_exceeded', field: 'lots' } })
+    : await carrySomeLots(context, work, id)
 }
 
 async function copySettings(cluster: Cluster, work: Copying) {

@@ -10,7 +10,7 @@ import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import { isPractice, practicePrefix } from '../../../../protocol/sales/practice.ts'
 import { type Cluster, reads, type SaleView, saleFault } from '../../../../state-cluster/index.ts'
 import { chooseListedAs, markListing } from '../../../engine/access/listed-as.ts'
-import { may } from '../../../engine/access/policy.ts'
+import { findStanding, may } from '../../../engine/access/policy.ts'
 import { findSale } from '../../../engine/access/sale-access.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
@@ -19,6 +19,7 @@ import { derive } from '../../../engine/http/derived-ids.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { sendToBook } from '../../billing/find-book.ts'
+import { tooManyLots } from '../../directory/seller-lots.ts'
 import { readCopyOwner } from '../../directory/seller-standings.ts'
 import { deriveIntentId, type IntentJob, type Intents } from '../../intents.ts'
 import { findZone } from '../new-date.ts'
@@ -131,6 +132,7 @@ async function copySale(
   const { refusal, result } = await job.run(id, {
     ...work,
     ...(listedAs && (await markListing(call.cluster, to, listedAs))),
+    ...(findStanding(caller, sale) === 'independent' && { limitedId: sale.sellerId }),
     to,
     askedAtMs,
     wishes: body,
@@ -144,6 +146,8 @@ async function copySale(
       ...(lots === 'none' ? [] : ['lots' as const]),
     ],
   })
+  if (refusal?.code === 'limit_exceeded' && refusal.field === 'lots')
+    return problemAnswer('limit_exceeded', { detail: `the new sale lacks some lots, because ${tooManyLots}` })
   if (refusal !== undefined) return rejectionAnswer(refusal)
   const copy = await findSale(call, to)
   if (copy === undefined) return problemAnswer('sale_not_found')
