@@ -112,10 +112,14 @@ function listPositions(who: Identity, within: Staffed): readonly Position[] {
   return within.sellerId === subject && !hasLeftHouse(who, within) ? ['seller'] : listJobs(subject, within)
 }
 
-/** Whether the caller listed this for the house, and is no longer one of its people. Invited staff lose their tokens instead. */
+/** For a caller who is no operator. Invited staff who leave lose their tokens instead. */
+export const isOutsider = (who: Identity): boolean =>
+  !who.isProviderStaff && !subjectOf(who).startsWith(invitedPrefix)
+
+/** Whether the caller listed this for the house, and is no longer one of its people. */
 function hasLeftHouse(who: Identity, listing: Listing): boolean {
   const known = who.standings?.known
-  if (known === undefined || who.isProviderStaff || subjectOf(who).startsWith(invitedPrefix)) return false
+  if (known === undefined || !isOutsider(who)) return false
   if (decideStanding(known, listing) !== 'house') return false
   if (listing.listedAs === 'house') return true
 

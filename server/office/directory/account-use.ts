@@ -307,18 +307,28 @@ export async function isUsedOnlyIn(cluster: Cluster, record: PersonView, saleId:
   return homeIds.every((homeId) => homeId === saleId || !belongsTo(record.id, homeId))
 }
 
-/** Whether a seller must leave it to an operator to sign this person in. */
+/** Why a seller must leave it to an operator to sign this person in, if they must. */
+export async function findSignInObstacle(
+  cluster: Cluster,
+  sellerId: SubjectId,
+  buyerId: SubjectId,
+): Promise<string | undefined> {
+  const person = await cluster.read(reads.person, { buyerId })
+  if (person === undefined) return 'this person has no record'
+  // One text for a sign-in, bids and money, because a bid may be a hidden one.
+  if (!(await mayHandOver(cluster, describeSeller(sellerId), person)))
+    return 'this account or its shared paddle is in use'
+  return (await isUsedElsewhere(cluster, sellerId, buyerId))
+    ? 'this person takes part outside your sales'
+    : undefined
+}
+
 export async function needsOperator(
   cluster: Cluster,
   sellerId: SubjectId,
   buyerId: SubjectId,
 ): Promise<boolean> {
-  const person = await cluster.read(reads.person, { buyerId })
-  return (
-    person === undefined ||
-    !(await mayHandOver(cluster, describeSeller(sellerId), person)) ||
-    isUsedElsewhere(cluster, sellerId, buyerId)
-  )
+  return (await findSignInObstacle(cluster, sellerId, buyerId)) !== undefined
 }
 
 /** Whoever sees a link can open it, so a seller gets one only for an account that is used nowhere else. */

@@ -7,12 +7,18 @@
 
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { type Cluster, reads } from '../../../state-cluster/index.ts'
-import { may } from '../../engine/access/policy.ts'
+import { isOutsider, may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
 import { actsAs, subjectOf } from '../../engine/auth/caller.ts'
 import { readPeople } from './contacts.ts'
 
 const idsPerRead = 1_000
+
+/** How the reads of joined people name a caller who is no operator. */
+export function describeStaff(caller: Identity): { readonly staffId: SubjectId; readonly isOutsider?: true } {
+  const needsJobs = caller.standings?.known?.hasOwnSales === true && isOutsider(caller)
+  return { staffId: subjectOf(caller), ...(needsJobs && { isOutsider: true }) }
+}
 
 /** The ids among `personIds` that the caller may see as staff. Rejects with `ClusterError`. */
 export async function filterVisiblePeople(
@@ -24,7 +30,7 @@ export async function filterVisiblePeople(
   const visible = new Set<SubjectId>()
   if (!may(caller, 'people.read')) return visible
   for (let from = 0; from < personIds.length; from += idsPerRead) {
-    const query = { staffId: subjectOf(caller), bidderIds: personIds.slice(from, from + idsPerRead) }
+    const query = { ...describeStaff(caller), bidderIds: personIds.slice(from, from + idsPerRead) }
     const found = await Promise.all(
       cluster.groups.map((groupId) => cluster.read(reads.joinedBidders, { groupId, ...query })),
     )

@@ -17,8 +17,8 @@ import {
 } from '../../../protocol/office/same-guest.ts'
 import { findRehearsalOf } from '../../../protocol/sales/practice.ts'
 import { type Cluster, type PersonView, reads } from '../../../state-cluster/index.ts'
-import { subjectOf } from '../../engine/auth/caller.ts'
 import { type Directory, type Entry, entriesPerRead, type Person, type Roster } from './directory.ts'
+import { describeStaff } from './person-access.ts'
 
 /** Reads that one request makes before it returns a short page. */
 const readsPerSearch = 10
@@ -144,7 +144,7 @@ async function readJoined(
 ): Promise<PeoplePage> {
   const wanted = {
     limit: entriesPerRead,
-    ...(!isOperator && { staffId: subjectOf(caller) }),
+    ...(!isOperator && describeStaff(caller)),
     ...(paddle !== undefined && { paddle }),
     ...(after && { after }),
   }

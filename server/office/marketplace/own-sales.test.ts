@@ -339,3 +339,37 @@ test('SELLER16 while a purchase is open, the door replaces no postal address, wi
   await appoint(sale, vic.id, 'door', 'cashier')
   expect(await move(vic.token, listed, '9 Other Road')).toBe(200)
 })
+
+test('SELLER11 a former operator sees the guests of their old sale only with a job there', async () => {
+  const { appoint, get, openSale, operator, outside, post } = await openHouse()
+  const { sale, saleId } = await openSale(outside('olga', 'admin'))
+  const { id } = await post(operator, '/people', { name: 'Gus Guest', email: 'gus@example.org', saleId })
+  const former = outside('olga', 'seller')
+  const findGuest = () =>
+    Promise.all(
+      [`/buyers/${id}`, '/people'].map(async (path) =>
+        JSON.stringify(await get(former, path)).includes('gus@example.org'),
+      ),
+    )
+
+  expect(await findGuest()).toEqual([false, false])
+  await appoint(sale, 'ext:olga', 'door')
+  expect(await findGuest()).toEqual([true, true])
+})
+
+test('SELLER8 the refusal of a sign-in link names its own cause', async () => {
+  const { appoint, invite, openSale, operator, post } = await openHouse()
+  const vic = await invite('Vic')
+  const [{ lot, sale, saleId }, other] = [await openSale(operator), await openSale(operator)]
+  await appoint(sale, vic.id, 'door')
+  const kim = await post(operator, '/people', { name: 'Kim Example', saleId })
+  const lee = await post(operator, '/people', { name: 'Lee Other', saleId })
+  await post(operator, `${lot}/paper-result`, { paddle: kim['paddle'], amount: 1_000 })
+  await post(operator, `${other.sale}/paddles`, { bidderId: lee['id'], status: 'approved' })
+
+  const links = [kim, lee].map(({ id }) => post(vic.token, `/buyers/${id}/sign-in-link`, { saleId }))
+  expect((await Promise.all(links)).map(({ detail }) => detail)).toEqual([
+    'this account or its shared paddle is in use, so ask an operator',
+    'this person takes part outside your sales, so ask an operator',
+  ])
+})

@@ -18,7 +18,12 @@ import { problemAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
-import { isUsedElsewhere, mayHandOver, needsOperator, readJoinedSales } from '../directory/account-use.ts'
+import {
+  findSignInObstacle,
+  isUsedElsewhere,
+  mayHandOver,
+  readJoinedSales,
+} from '../directory/account-use.ts'
 import { maySeePerson } from '../directory/person-access.ts'
 import { resolvePerson } from '../directory/resolved-person.ts'
 import { isOtherName, refuseLinkWebhook } from './record-policy.ts'
@@ -109,10 +114,11 @@ async function refuseBuyerLink(call: Call): Promise<Verdict> {
   if (!isId(buyerId) || (await cluster.read(reads.buyer, { buyerId })) === undefined) return unknown
   const caller = identityOf(call)
   if (!(await maySeePerson(cluster, caller, buyerId))) return unknown
-  if (!may(caller, 'people.manage') && (await needsOperator(cluster, subjectOf(caller), buyerId)))
-    return refuseRole(
-      'this person uses their account, has money that you do not handle, or takes part outside your sales: ask them to sign in by e-mail, or ask an operator',
-    )
+
+  const obstacle = may(caller, 'people.manage')
+    ? undefined
+    : await findSignInObstacle(cluster, subjectOf(caller), buyerId)
+  if (obstacle !== undefined) return refuseRole(`${obstacle}, so ask an operator`)
   return isOutside(buyerId) ? outsideAnswer() : undefined
 }
 

@@ -1,10 +1,20 @@
 /** Lists the people whom the staff of sales may see (joining.ts), so that a search never has to pass over anybody else. */
-import { type Codec, count, id, list, message, optional, record } from '../../../../../lib/wire/codec.ts'
+import {
+  added,
+  type Codec,
+  count,
+  id,
+  list,
+  mark,
+  message,
+  optional,
+  record,
+} from '../../../../../lib/wire/codec.ts'
 import type { GroupId, SubjectId } from '../../../../../protocol/ids.ts'
 import { keys } from '../../../core/keys.ts'
 import { readLimit, readOfGroup } from '../../../core/read.ts'
 import { disclosureOf } from './joining.ts'
-import { isLedBy } from './sales.ts'
+import { showsGuestsTo } from './sales.ts'
 
 /** By id, each person once. */
 export const joinedPeople = readOfGroup({
@@ -17,11 +27,13 @@ export const joinedPeople = readOfGroup({
     paddle: optional(count),
     after: optional(id<SubjectId>()),
     limit: readLimit,
+    /** `staffId` is not one of the house's people. Needs the feature `own_sales`. */
+    isOutsider: added(mark),
   }),
   answer: message('joined people', { ids: list(id<SubjectId>()) }),
   scope: ({ groupId }) => ({ groupId }),
   dependsOn: () => [keys.sales, keys.allPaddles],
-  run({ state: { sales } }, { after = '', limit, paddle: number, staffId }) {
+  run({ state: { sales } }, { after = '', isOutsider, limit, paddle: number, staffId }) {
     let ids: SubjectId[] = []
     /** Once the page is full, its last id: no later one can be part of it. */
     let last: SubjectId | undefined
@@ -30,7 +42,7 @@ export const joinedPeople = readOfGroup({
       if (ids.length === limit) last = ids.at(-1)
     }
     for (const sale of sales.after(undefined, sales.size)) {
-      if (staffId !== undefined && !isLedBy(sale, staffId)) continue
+      if (staffId !== undefined && !showsGuestsTo(sale, staffId, isOutsider)) continue
       for (const paddle of number === undefined ? sale.paddles : [sale.paddleNumbered(number)]) {
         if (paddle === undefined || paddle.bidderId <= after || paddle.bidderId > (last ?? paddle.bidderId))
           continue

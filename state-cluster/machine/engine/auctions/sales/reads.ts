@@ -5,12 +5,14 @@
  */
 
 import {
+  added,
   type Codec,
   count,
   flag,
   id,
   integer,
   list,
+  mark,
   message,
   optional,
   record,
@@ -29,7 +31,7 @@ import { viewOf } from '../views.ts'
 import { isKnownToBid } from '../visibility.ts'
 import { joinedPeople } from './joined-people.ts'
 import { disclosureOf } from './joining.ts'
-import { type Block, isLedBy, type Sale } from './sales.ts'
+import { type Block, type Sale, showsGuestsTo } from './sales.ts'
 import {
   blockCodec,
   blockPageCodec,
@@ -275,15 +277,17 @@ const joinedBidders = readOfGroup({
     groupId: count as Codec<GroupId>,
     staffId: id<SubjectId>(),
     bidderIds: list(id<SubjectId>(), 1_000),
+    /** `staffId` is not one of the house's people. Needs the feature `own_sales`. */
+    isOutsider: added(mark),
   }),
   answer: list(id<SubjectId>()),
   scope: ({ groupId }) => ({ groupId }),
   dependsOn: () => [keys.sales, keys.allPaddles],
-  run({ state: { sales } }, { bidderIds, staffId }) {
+  run({ state: { sales } }, { bidderIds, isOutsider, staffId }) {
     const asked = new Set(bidderIds)
     const joined = new Set<SubjectId>()
     for (const sale of sales.after(undefined, sales.size)) {
-      if (!isLedBy(sale, staffId)) continue
+      if (!showsGuestsTo(sale, staffId, isOutsider)) continue
       const paddles =
         sale.paddles.length < asked.size ? sale.paddles : bidderIds.map((one) => sale.paddleOf(one))
       for (const paddle of paddles)

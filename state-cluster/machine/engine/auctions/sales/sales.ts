@@ -163,12 +163,15 @@ export function isLedBy(
   { sellerId, terms }: { readonly sellerId: SubjectId; readonly terms: Staffing },
   subject: SubjectId,
 ): boolean {
-  return (
-    sellerId === subject ||
-    terms.auctioneers.includes(subject) ||
-    terms.staff?.some(({ id }) => id === subject) === true
-  )
+  return sellerId === subject || hasJob(terms, subject)
 }
+
+const hasJob = ({ auctioneers, staff = [] }: Staffing, subject: SubjectId): boolean =>
+  auctioneers.includes(subject) || staff.some(({ id }) => id === subject)
+
+/** Somebody who is no longer one of the house's people needs a job in the house's sale, even if they created it. */
+export const showsGuestsTo = (sale: Sale, staffId: SubjectId, isOutsider: true | undefined): boolean =>
+  isOutsider && sale.listedAs === 'house' ? hasJob(sale.terms, staffId) : isLedBy(sale, staffId)
 
 /** A sale's sort key, which orders sales oldest first. */
 export function placeOfSale({ id, madeMs }: { readonly id: SaleId; readonly madeMs: number }): string {
