@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { RequestId } from '../../../protocol/ids.ts'
-import { hasPriceFallen, listHistory } from './bid-history.ts'
+import { hasPriceFallen, listHistory, nameLeadingLine } from './bid-history.ts'
 
 const bid = (seq: number, bidder: string, highBidder: string, price: number) => ({
   seq,
@@ -40,6 +40,33 @@ it('shows no bidder at an amount that it did not bid', () => {
     'room bid 900 true',
     'room bid 900',
   ])
+})
+
+it.each(['paddle-214', 'paddle-3'])(
+  'LIVE3 strikes the automatic bids of a removed leader who became %s',
+  (name) => {
+    const bids = [
+      bid(1, 'paddle-3', 'paddle-3', 50),
+      { ...bid(2, 'paddle-1', 'paddle-1', 100), retracted: true as const },
+      bid(4, 'paddle-2', name, 160),
+      bid(5, 'paddle-1', name, 220),
+    ].map((one, at) => ({ ...one, bidCount: at + 1 }))
+    const lines = nameLeadingLine(listHistory(bids), { highBidder: 'paddle-1', price: 160 })
+    expect(lines.filter(({ kind }) => kind === 'automatic')).toMatchObject([
+      { bidder: name, retracted: true },
+      { bidder: name, retracted: true },
+    ])
+  },
+)
+
+it('LIVE3 keeps the automatic bid of a leader who got a new number after a rival was struck out', () => {
+  const lines = listHistory([
+    { ...bid(1, 'paddle-1', 'paddle-1', 100), bidCount: 1 },
+    { ...bid(2, 'paddle-3', 'paddle-3', 900), bidCount: 2, retracted: true },
+    { ...bid(5, 'paddle-2', 'paddle-214', 160), bidCount: 2 },
+  ])
+  expect(lines.map(({ retracted }) => retracted)).toEqual([undefined, true, undefined, undefined])
+  expect(nameLeadingLine(lines, { highBidder: 'paddle-2', price: 100 })).toEqual(lines)
 })
 
 it('a price has fallen only if it is below the last standing bid', () => {

@@ -5,11 +5,13 @@ import { type AuctionId, epochsPerTimeline, type RequestId, type SubjectId } fro
 import type { PublicEventFrame, ServerFrameOf } from '../../../protocol/socket/server-frames.ts'
 import type { BidOutcome } from '../../core/index.ts'
 import { applyEvent } from '../../core/lots/auction-state.ts'
+import { listHistory, nameLeadingLine } from '../../core/lots/bid-history.ts'
 import { hiddenLine } from '../lot/hidden-bid.tsx'
 import { headline } from './auction-card.ts'
 import {
   emptyLot,
   historyMax,
+  isOwnLine,
   isStale,
   type LotAction,
   type LotState,
@@ -190,6 +192,24 @@ describe('the model of one auction', () => {
     const renamed = { ...auction, seq: 4, highBidder: 'paddle-2' }
     expect(fed(before, { type: 'event', auction: renamed, event }).alias).toBeUndefined()
   })
+
+  it.each([
+    ['winning', [true, false, true]],
+    ['outbid', [false, true, false]],
+  ] as const)(
+    'LIVE3: after a swap of paddles, a reader who is %s has only their own lines',
+    (status, own) => {
+      const auction = view({ seq: 4, price: 1_600, highBidder: 'paddle-2', you: { status } })
+      const bids = [
+        entry(placed(2, 'paddle-1', 1_000), own[0]),
+        entry(placed(3, 'paddle-2', 1_600, 'paddle-1'), own[1]),
+      ]
+      const state = fed(emptyLot, { type: 'snapshot', auction }, { type: 'history', bids })
+      const lines = nameLeadingLine(listHistory(bids), auction)
+      expect(lines.map(({ bidder }) => bidder)).toEqual(['paddle-1', 'paddle-2', 'paddle-2'])
+      expect(lines.map((line) => isOwnLine(state, line))).toEqual(own)
+    },
+  )
 
   it('a winner whose purchase is taken away and given back has their alias again', () => {
     const see = (status: 'won' | 'lost'): LotAction => ({

@@ -13,6 +13,7 @@ import type { Amount } from '../../../protocol/money.ts'
 import type { PublicEventFrame, ServerFrameOf } from '../../../protocol/socket/server-frames.ts'
 import type { BidKind } from '../../../protocol/values/fields.ts'
 import { type BidOutcome, isEnded } from '../../core/index.ts'
+import type { HistoryLine } from '../../core/lots/bid-history.ts'
 
 type BidPlaced = ServerFrameOf<'bid_placed'>
 
@@ -26,6 +27,7 @@ export interface HistoryBid {
   readonly bidder: string
   readonly price: Amount
   readonly highBidder: string
+  readonly bidCount?: number
   readonly source?: NonNullable<BidEntry['source']>
   readonly retracted?: true
   readonly repricedBy?: NonNullable<BidEntry['repricedBy']>
@@ -231,18 +233,30 @@ export function isOwnAlias(
   bidder: string,
   seq: number,
 ): boolean {
-  if (bidder !== alias && !usedAliases.includes(bidder)) return false
+  if (!usedAliases.includes(bidder)) {
+    // While the reader led under an earlier number, their present one was somebody else's.
+    const earlierLead = history.findLast(({ highBidder }) => usedAliases.includes(highBidder))
+    if (bidder !== alias || (earlierLead !== undefined && seq <= earlierLead.seq)) return false
+  }
   return history.findLast((bid) => bid.seq <= seq && bid.bidder === bidder)?.isNamesake !== true
 }
 
+/** The leader's new paddle number may be the reader's old one, so such a line goes by the name on the leader's bid. */
+export function isOwnLine(state: LotState, line: HistoryLine): boolean {
+  const { bidder, seq } = line.formerly ?? line
+  const isLeader = state.you.status === 'winning' && line.bidder === state.alias
+  return isOwnAlias(state, bidder, seq) || (line.formerly !== undefined && isLeader)
+}
+
 function historyBid(bid: BidEntry | BidPlaced): HistoryBid {
-  const { bidder, highBidder, price, seq, serverTime, source } = bid
+  const { bidCount, bidder, highBidder, price, seq, serverTime, source } = bid
   return {
     seq,
     atMs: serverTime,
     bidder,
     price,
     highBidder,
+    bidCount,
     ...(source && { source }),
     ...('retracted' in bid && { retracted: true }),
     ...('repricedBy' in bid && { repricedBy: bid.repricedBy }),

@@ -17,7 +17,7 @@ import {
   listHistory,
   nameLeadingLine,
 } from '../../core/lots/bid-history.ts'
-import { isOwnAlias, type LotState } from '../auction/lot-model.ts'
+import { isOwnLine, type LotState } from '../auction/lot-model.ts'
 import { labelBid, unitMoney } from '../base/bid-money.ts'
 import { ago } from '../base/countdown.ts'
 import { t } from '../base/text.ts'
@@ -75,15 +75,11 @@ export function BidHistory({
     isLoading.value = false
   }
 
+  const own = lines.map((line) => isOwnLine(state, line))
   const rows = lines.map(({ amount, bidder, kind, retracted, seq, serverTime }, at) => (
-    <li
-      key={`${seq} ${kind}`}
-      class="history-row"
-      data-own={isOwnAlias(state, bidder, seq) || undefined}
-      data-retracted={retracted}
-    >
+    <li key={`${seq} ${kind}`} class="history-row" data-own={own[at] || undefined} data-retracted={retracted}>
       <div class="history-name">
-        <span class="history-who">{isOwnAlias(state, bidder, seq) ? t`You` : aliasInWords(bidder)}</span>
+        <span class="history-who">{own[at] ? t`You` : aliasInWords(bidder)}</span>
         <span class="history-note">{retracted ? t`retracted` : notes[kind]}</span>
       </div>
       <span class="history-price">{amount !== undefined && unitMoney(amount, asBidOn(auction))}</span>

@@ -9,7 +9,7 @@ import { readBidderName } from '../../../../protocol/auctions/bidder-names.ts'
 import { asBidOn } from '../../../../protocol/auctions/lot-prices.ts'
 import { isEnded } from '../../../core/index.ts'
 import { type HistoryLine, listHistory, nameLeadingLine } from '../../../core/lots/bid-history.ts'
-import { isOwnAlias, isStale, type LotState } from '../../auction/lot-model.ts'
+import { isOwnLine, isStale, type LotState } from '../../auction/lot-model.ts'
 import { t } from '../../base/text.ts'
 import { LotPrice } from '../../base/ui/money.tsx'
 import { aliasInWords } from '../../base/words.ts'
@@ -26,7 +26,7 @@ function listLatestLines(state: LotState, auction: AuctionView): HistoryLine[] {
   const bids = state.history.slice(-bidsRead).map(({ atMs, ...bid }) => ({ ...bid, serverTime: atMs }))
   const lines = listHistory(bids).filter(({ kind }) => kind !== 'raised')
   return nameLeadingLine(lines, auction)
-    .filter(({ bidder, kind, seq }) => !(isLeader && kind === 'outbid' && isOwnAlias(state, bidder, seq)))
+    .filter((line) => !(isLeader && line.kind === 'outbid' && isOwnLine(state, line)))
     .slice(-linesShown)
     .reverse()
 }
@@ -70,7 +70,7 @@ export function LatestBids({ state }: { readonly state: LotState }): JSX.Element
               key={`${line.seq} ${line.kind}`}
               line={line}
               auction={auction}
-              isOwn={isOwnAlias(state, line.bidder, line.seq)}
+              isOwn={isOwnLine(state, line)}
             />
           ))}
         </ol>
