@@ -3,7 +3,7 @@
 # The same on Pulsar:                            MARTILLO_PULSAR_URL=ws://pulsar:8080 docker compose --profile cluster --profile pulsar up --build
 # The single server is at http://127.0.0.1:8080, and the cluster's two servers are at :8081 and :8082.
 # Sign the first operator in:                    docker compose exec house martillo sign-in      (in the cluster: server-1)
-# The public URLs, mail, Twilio, Stripe and the backup key come from your shell, or from a file .env beside this one.
+# The public URLs, mail, Twilio, Stripe, the backup key and an upgrade's hold come from your shell, or from a file .env beside this one.
 name: martillo
 
 x-container: &container
@@ -37,6 +37,7 @@ x-site: &site
   MARTILLO_TRUSTED_PROXIES: ${MARTILLO_TRUSTED_PROXIES:-}
   MARTILLO_STRIPE_WEBHOOK_SECRET: ${MARTILLO_STRIPE_WEBHOOK_SECRET:-}
   MARTILLO_BACKUP_RECIPIENT: ${MARTILLO_BACKUP_RECIPIENT:-}
+  HOLD_MARTILLO_UPGRADE: ${HOLD_MARTILLO_UPGRADE:-}
 
 # For local use only, because these values are public. k8s/ has its own secrets.
 x-environment: &environment

@@ -82,12 +82,13 @@ test("the command for Pulsar in compose.yaml gives the services the broker's web
     expect((await check(wrong)).join()).toContain("must be the broker's web address")
 })
 
-test('compose.yaml passes the public URL, mail and Stripe to the services that use them', async () => {
+test('compose.yaml passes the public URL, mail, Stripe and the hold to the services that use them', async () => {
   const shell = {
     MARTILLO_PUBLIC_URL: 'https://bids.example.org',
     MARTILLO_SMTP_URL: 'smtps://mail.example.org',
     MARTILLO_MAIL_FROM: 'bids@example.org',
     MARTILLO_STRIPE_KEY: 'sk_test_1',
+    HOLD_MARTILLO_UPGRADE: '0.12.0',
   }
   const services = Object.entries(parseCompose(text, shell).services)
   const listUsers = (name: keyof typeof shell): string[] =>
@@ -97,6 +98,7 @@ test('compose.yaml passes the public URL, mail and Stripe to the services that u
   expect(listUsers('MARTILLO_PUBLIC_URL')).toEqual(servers)
   expect(listUsers('MARTILLO_SMTP_URL')).toEqual([...servers, 'notifier'])
   expect(listUsers('MARTILLO_STRIPE_KEY')).toEqual([...servers, 'payments'])
+  expect(listUsers('HOLD_MARTILLO_UPGRADE')).toEqual(servers)
 })
 
 test("the cluster's servers share their pictures, and state nodes accept the names that backups use", () => {
