@@ -88,10 +88,11 @@ function ofClientError(error: ClientError): CliFailure {
     case 'closed':
     case 'session_ended':
     case 'too_many_pending':
-    case 'frame_refused':
-      return new CliFailure(exitCodes.refused, `refused: ${error.message}`, {
-        code: error.frameCode ?? error.code,
-      })
+    case 'frame_refused': {
+      const refusal = `refused: ${error.message}`
+      const message = error.cause === 'token' ? withAdvice(refusal, 'token_invalid') : refusal
+      return new CliFailure(exitCodes.refused, message, { code: error.frameCode ?? error.code })
+    }
   }
 }
 
