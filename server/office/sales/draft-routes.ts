@@ -174,6 +174,7 @@ function staffTermsBody(found: StaffTerms, showsReserve: boolean): StaffTermsBod
     increments,
     isLive,
     item,
+    listedAs: _,
     lotTerms,
     opensAtMs,
     reserve,
