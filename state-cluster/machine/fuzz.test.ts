@@ -156,8 +156,9 @@ describe('random streams of commands', () => {
       fc.property(seeds, fc.nat(120), fc.constantFrom(limits, low), (seed, at, bounds) => {
         const stream = new Stream(seed)
         const entries = Array.from({ length: 150 }, () => stream.next())
-        const one = new TestGroup(bounds)
-        const other = new TestGroup(bounds)
+        // The first entry switches the features on, and an empty state has no row that could store them.
+        const one = new TestGroup(bounds, [])
+        const other = new TestGroup(bounds, [])
         for (const [index, entry] of entries.entries()) {
           if (index === at) other.restart(shuffled([...rows(other.state)], seed))
           expect(other.apply(copyOf(entry))).toEqual(one.apply(copyOf(entry)))

@@ -83,10 +83,12 @@ test.each([false, true])(
     await post(`${lot}/floor-bid`, { amount: 30_000, source: 'telephone' })
     await post(`${lot}/written-bid`, { paddle: 5, amount: 900_000 })
 
+    // An advance bid is placed when it arrives, and a written bid at the call.
+    const online = 'paddle-1 unmarked'
+    const written = 'paddle-3 unmarked'
     for (const [route, bids] of Object.entries(await readRoutes())) {
       expect(bids.map(describeBid), route).toEqual([
-        'paddle-3 unmarked',
-        'paddle-1 unmarked',
+        ...(showsAdvanceBids ? [online, written] : [written, online]),
         'room room',
         'paddle-3 room',
         'paddle-4 telephone',
