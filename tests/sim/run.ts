@@ -113,7 +113,7 @@ export async function run(request: RunRequest): Promise<RunResult> {
   }
 
   if (lastSecond !== undefined || request.hasBlackouts || request.hasLostRoom) {
-    // A lost room's seeds go through its four endings first.
+    // A lost room keeps its shape for four seeds, so that each of its five endings meets both shapes.
     const shape = request.hasLostRoom ? Math.floor(seed / 4) : seed
     const role = lastSecond?.role ?? (shape % 2 === 0 ? 'only server' : 'owner')
     const fitted = fitOptions(drawOptions(new Random(seed, 1), { seed, minutes, faults: [] }), { role })
