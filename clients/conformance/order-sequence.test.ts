@@ -308,6 +308,86 @@ test.runIf(hasPython)('CLIENT80 Python, through an outage', { timeout }, async (
   await expectTruth(steps, JSON.parse(told), 'not_placed')
 })
 
+/** Cancels everything before each quote. The response to the first message with several cancellations is lost. */
+const requotingTrader = `
+import asyncio, json, sys
+from martillo import http
+from martillo.api import Api
+
+async def main():
+    api = Api(sys.argv[1], sys.argv[2])
+    everything = {"marketId": sys.argv[3].split(":")[0], "upTo": 1000}
+    sell = {"bookId": sys.argv[3], "side": "sell", "quantity": 1}
+    sent, ask = [], http._ask
+
+    def ask_and_lose(request, timeout_s):
+        response = ask(request, timeout_s)
+        sent.append(request.data)
+        if sent.count(request.data) == 1 and request.data.count(b"upTo") > 1:
+            raise OSError("lost")
+        return response
+
+    http._ask = ask_and_lose
+    calls = []
+    for number in range(1, 7):
+        calls.append(api.cancel_orders(everything))
+        calls.append(api.place_order({**sell, "number": number, "price": 1000 + number}))
+    await asyncio.gather(*calls)
+    print(json.dumps([len(set(sent)), sent.count(sent[-1]) > 1]))
+
+asyncio.run(main())
+`
+
+test.runIf(hasPython)(
+  'CLIENT27 Python merges quotes with the cancellations that cover them',
+  { timeout },
+  async () => {
+    const bookId = await openMarket(house)
+    expect(JSON.parse(await runPython(requotingTrader, house.server.url, token, bookId))).toEqual([3, true])
+    expect(await readBook(bookId)).toEqual({ accepted: range(1_001, 1_007), resting: [1_006] })
+  },
+)
+
+/** The response to the first attempt is lost, and the token is refused afterwards. */
+const expiringTrader = `
+import asyncio, json, sys
+from martillo import http
+from martillo.api import Api
+
+async def main():
+    api = Api(sys.argv[1], sys.argv[2])
+    sell = {"bookId": sys.argv[3], "side": "sell", "quantity": 1}
+    ask = http._ask
+
+    def ask_expired(request, timeout_s):
+        request.add_header("Authorization", "Bearer expired")
+        return ask(request, timeout_s)
+
+    def ask_and_lose(request, timeout_s):
+        ask(request, timeout_s)
+        http._ask = ask_expired
+        raise OSError("lost")
+
+    http._ask = ask_and_lose
+    calls = [api.place_order({**sell, "number": number, "price": 1000 + number}) for number in (1, 2)]
+    doubted = await asyncio.gather(*calls, return_exceptions=True)
+    refused = await asyncio.gather(api.place_order({**sell, "number": 3, "price": 1003}), return_exceptions=True)
+    print(json.dumps([error.code for error in doubted + refused]))
+
+asyncio.run(main())
+`
+
+test.runIf(hasPython)(
+  'CLIENT27 Python keeps the doubt when a retry is turned away',
+  { timeout },
+  async () => {
+    const bookId = await openMarket(house)
+    const told = JSON.parse(await runPython(expiringTrader, house.server.url, token, bookId))
+    expect(told).toEqual(['outcome_unknown', 'outcome_unknown', 'token_invalid'])
+    expect((await readBook(bookId)).resting).toEqual([1_001, 1_002])
+  },
+)
+
 /** The first request is held until the order behind it has ended. */
 const heldTrader = `
 import asyncio, json, sys, threading

@@ -24,7 +24,6 @@ function open() {
       sessionId: 's',
       serverTime: 0,
       heartbeatMs: 60_000,
-      canMixBooks: true,
     })
   }
   function reconnect(): void {
@@ -86,6 +85,23 @@ it('CLIENT27 batches and a cancel-all share a frame, and each caller gets their 
     { type: 'orders_cancelled', count: 1 },
     { type: 'order_placed', bookId: 'm:gold', number: 4, ignoredFields: ['colour'] },
   ])
+})
+
+it('CLIENT27 quotes share a frame with the cancellations that cover them, also when it is resent', () => {
+  const { reconnect, trade, transport } = open()
+  const cancelAll = { type: 'cancel_orders', marketId: 'm', upTo: 1_000 } as const
+  void trade(sell(1))
+  void trade({ ...cancelAll, session: 0 })
+  void trade(sell(5))
+  void trade({ type: 'batch_orders', ...named, requests: [cancelAll, { ...terms, number: 6 }] })
+  void trade({ ...cancelAll, session: 0 })
+  const replyTo = transport.last.sentOf('place_order')[0]?.id ?? 0
+  transport.last.push({ type: 'order_placed', replyTo, ...named, number: 1, ...placed })
+
+  const requests = [{ upTo: 1 }, { number: 5 }, { upTo: 5 }, { number: 6 }, { upTo: 1_000 }]
+  expect(transport.last.sentOf('batch_orders')).toMatchObject([{ requests }])
+  reconnect()
+  expect(transport.last.sentOf('batch_orders')).toMatchObject([{ requests }])
 })
 
 it('CLIENT81 no order of a protected session goes on another socket before `open_session`', async () => {

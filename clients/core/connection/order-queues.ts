@@ -18,6 +18,7 @@ import { isRetried } from '../../../protocol/socket/retried-errors.ts'
 import type { ServerFrameOf } from '../../../protocol/socket/server-frames.ts'
 import { ClientError, type ClientErrorCode } from '../errors.ts'
 import { copyRequest } from '../exchange/copy-request.ts'
+import { findUsedTo, narrowCancellations } from '../exchange/covering-cancellations.ts'
 import {
   countMergeable,
   findTradingSession,
@@ -35,7 +36,7 @@ export type OrderFrame = ClientFrameOf<OrderRequest['type']>
 
 interface Call {
   readonly id: OrderFrame['id']
-  readonly request: OrderRequest
+  request: OrderRequest
   /** Removes the call from its queue, and tells its caller. Later calls do nothing. */
   readonly settle: (outcome: OrderOutcome | ClientError) => void
   /** When it was first sent, by the monotonic clock. */
@@ -60,8 +61,6 @@ export interface OrderQueuesOptions {
   /** Sends a frame. Returns false if no socket is open. */
   readonly send: (frame: OrderFrame) => boolean
   readonly nextFrameId: () => number
-  /** Whether the server takes requests for several books in one batch. */
-  readonly canMixBooks: () => boolean
 }
 
 const patienceMsDefault = 60_000
@@ -167,6 +166,7 @@ export class OrderQueues {
     for (const [at, { id, request, settle }] of calls.entries())
       settle(confirm(calls.length === 1 ? outcome : pickOutcome(outcome, shares[at] as Share, request, id)))
 
+    narrowCancellations(queue.calls, findUsedTo(calls, [outcome]))
     queue.retries = 0
     queue.batchMax = Math.min(ordersPerBatchMax, 2 * queue.batchMax)
     this.#sendNext(queue)
@@ -210,7 +210,7 @@ export class OrderQueues {
 
   /** Sends the oldest requests, and stops waiting for any earlier response. */
   #sendNext(queue: Queue): void {
-    const { canMixBooks, clock, nextFrameId, send } = this.#options
+    const { clock, nextFrameId, send } = this.#options
     queue.cancelRetry?.()
     queue.cancelRetry = undefined
     queue.inFlight = undefined
@@ -218,7 +218,7 @@ export class OrderQueues {
     const [first] = queue.calls
     if (first === undefined) return
 
-    const mergeable = listMergeable(queue, canMixBooks())
+    const mergeable = listMergeable(queue)
     const merged = mergeable.length > 1 ? mergeRequests(mergeable.map(({ request }) => request)) : undefined
     const calls = merged ? mergeable : [first]
     const { type, ...fields } = merged ?? first.request
@@ -246,13 +246,9 @@ function giveUp({ sentMs, settle }: Call, why: string, codeIfUnsent: ClientError
 }
 
 /** The oldest calls, as far as one batch can hold them. */
-function listMergeable({ batchMax, calls }: Queue, canMixBooks: boolean): readonly Call[] {
+function listMergeable({ batchMax, calls }: Queue): readonly Call[] {
   const oldest: Call[] = []
-  const findBook = ({ request }: Call): unknown => 'bookId' in request && request.bookId
-  for (const call of calls) {
-    if (oldest.length === batchMax || (!canMixBooks && findBook(call) !== findBook(oldest[0] ?? call))) break
-    oldest.push(call)
-  }
+  for (const call of calls) if (oldest.push(call) === batchMax) break
 
   const requests = oldest.map(({ request }) => request)
   return oldest.slice(0, countMergeable(requests, batchMax, frameBytesMax))

@@ -26,7 +26,7 @@ export function findMarket({ bookId, marketId, requests }: TradingFields): strin
   return marketId ?? (first ? findMarket(first) : (String(bookId).split(':')[0] as string))
 }
 
-const isCancellation = (request: { readonly type?: string } | undefined): boolean =>
+export const isCancellation = (request: { readonly type?: string } | undefined): boolean =>
   request?.type === 'cancel_order' || request?.type === 'cancel_orders'
 
 /** Whether a request can place or replace an order. Only the others are still sent once their moment has passed. */

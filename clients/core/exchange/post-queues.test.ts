@@ -76,7 +76,7 @@ it('CLIENT27 whatever waits leaves together, and each caller gets their own outc
   expect(await told).toEqual([placed, 'would_take', { answers: [placed, refused] }, { count: 2 }])
 })
 
-it("CLIENT27 a caller's batch is never split, and no order joins a cancellation that covers it", async () => {
+it("CLIENT27 a caller's batch is never split", async () => {
   const { cancelAll, http, next, sell } = open()
   const listFrom = (first: number) => Array.from({ length: 60 }, (_, at) => ({ number: first + at }))
   void Promise.all([
@@ -85,11 +85,39 @@ it("CLIENT27 a caller's batch is never split, and no order joins a cancellation 
   ])
   void Promise.all([cancelAll(), sell(200)])
 
-  for (const count of [1, 60, 61, 1]) {
+  for (const count of [1, 60, 62]) {
     const request = await next()
     expect(listNumbers(request)).toHaveLength(count)
     request.answer({ answers: Array(count).fill(placed) })
   }
+})
+
+it('CLIENT27 a cancellation that covers later orders is narrowed only when the last number is known', async () => {
+  const { cancelAll, next, sell } = open()
+  void Promise.all([sell(1), cancelAll(), sell(2), cancelAll(), sell(3), cancelAll(), sell(4), cancelAll()])
+  ;(await next()).answer({ ...placed, repeated: true })
+
+  const alone = await next()
+  expect(alone.body).toEqual({ marketId: 'm', upTo: 1_000 })
+  alone.answer({ count: 9 })
+  const pair = await next()
+  expect(pair.body.requests).toMatchObject([{ number: 2 }, { upTo: 1_000 }])
+  pair.answer({ answers: [placed, { count: 1 }] })
+
+  expect((await next()).body.requests).toMatchObject([
+    { number: 3 },
+    { upTo: 3 },
+    { number: 4 },
+    { upTo: 1_000 },
+  ])
+})
+
+it('CLIENT26 a cancellation still covers an earlier order that has no number yet', async () => {
+  const { cancelAll, http, next, sell } = open()
+  void Promise.all([sell(1), placeOrder(http, order), cancelAll(), sell(9)])
+  ;(await next()).answer(placed)
+  ;(await next()).answer({ numbers: [1] })
+  expect((await next()).body.requests).toMatchObject([{ number: 2 }, { upTo: 1_000 }])
 })
 
 it.each([problem('field_invalid', 400), problem('overloaded', 503)])(

@@ -15,6 +15,7 @@ import { ClientError, ProblemError } from '../errors.ts'
 import type { SendOptions } from '../http/http-requester.ts'
 import type { Clock } from '../ports.ts'
 import type { OrderRequest } from '../session-types.ts'
+import { findUsedTo, narrowCancellations } from './covering-cancellations.ts'
 import { buildBody, explainMissingBook, mergeBodies, pickResult } from './merged-posts.ts'
 import {
   countMergeable,
@@ -176,6 +177,7 @@ export class PostQueues {
       if (call.needsNumber) call.doubtedMs = undefined
       else call.settle(results[at])
     }
+    narrowCancellations(listFixed(queue), findUsedTo(calls, results))
   }
 
   /** Returns each call's response or error. Rejects if the request has failed as a whole. */
@@ -246,6 +248,13 @@ function listOldest({ batchMax, calls }: Queue): readonly Call[] {
     if (oldest.push(call) === batchMax) break
   }
   return oldest
+}
+
+/** The oldest calls, up to the first whose number may still change. */
+function listFixed(queue: Queue): readonly Call[] {
+  const oldest = listOldest(queue)
+  const end = oldest.findIndex(({ options }) => options.onNumbered !== undefined)
+  return end === -1 ? oldest : oldest.slice(0, end)
 }
 
 /** Chooses the calls of the next request, and numbers those that need it, starting after `usedTo`. */

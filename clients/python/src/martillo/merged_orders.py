@@ -72,6 +72,28 @@ def count_mergeable(waiting: Iterable[list[Body]], entries_max: int) -> int:
     return max(1, count)
 
 
+def find_used_to(sent: list[Body], results: list[Any]) -> int | None:
+    """The session's highest number after a message. It is known only if the exchange has accepted an order as new."""
+    answers = [answer for result in results if isinstance(result, dict) for answer in result.get("answers", [result])]
+    if not any("orderId" in answer and "repeated" not in answer for answer in answers):
+        return None
+    return max((entry["number"] for entry in sent if not _is_cancellation(entry)), default=None)
+
+
+def narrow_cancellations(waiting: list[Body], used_to: int) -> None:
+    """Lowers the `upTo` of each cancel-all that an order follows to the highest number before it.
+
+    It then cancels the same orders, and may share a batch with the later ones.
+    """
+    orders_left = sum(not _is_cancellation(entry) for entry in waiting)
+    for entry in waiting:
+        if not _is_cancellation(entry):
+            used_to = max(used_to, entry["number"])
+            orders_left -= 1
+        elif entry["type"] == "cancel_orders" and orders_left > 0:
+            entry["upTo"] = min(entry["upTo"], used_to)
+
+
 def build_body(path: str, body: Body) -> Body:
     """A batch for several books leaves out its own, so that a server refuses it if it would send all to that book."""
     if path != "/orders/batch":

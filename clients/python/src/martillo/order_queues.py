@@ -11,7 +11,7 @@ import asyncio
 import re
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
-from itertools import islice
+from itertools import islice, takewhile
 from typing import Any
 
 from .bids import ClientError
@@ -21,7 +21,9 @@ from .merged_orders import (
     build_body,
     count_mergeable,
     find_trading_session,
+    find_used_to,
     list_entries,
+    narrow_cancellations,
     places_orders,
 )
 from .problems import ProblemError
@@ -136,6 +138,10 @@ class OrderQueues:
         for call, result in zip(calls, results):
             _settle(call, result)
 
+        used_to = find_used_to([entry for call in calls for entry in call.entries], results)
+        if used_to is not None:
+            _narrow_waiting(queue, used_to)
+
     async def _post_together(self, calls: list[_Call]) -> list[Any]:
         """Returns each call's response or error. Raises if the request has failed as a whole."""
         first, turn = calls[0], Turn(calls)
@@ -159,6 +165,20 @@ def _take_turn(queue: _Queue) -> list[_Call]:
     for call in calls:
         call.is_in_flight = True
     return calls
+
+
+def _narrow_waiting(queue: _Queue, used_to: int) -> None:
+    """Narrows the cancellations of the oldest calls, up to the first whose numbers are not known."""
+    waiting = (call for call in queue.calls if not call.result.done())
+    calls = list(takewhile(lambda call: call.entries, islice(waiting, ENTRIES_MAX)))
+    narrow_cancellations([entry for call in calls for entry in call.entries], used_to)
+
+    # A call may still go alone, after a refusal has halved its batch.
+    for call in calls:
+        if call.path == "/orders/cancel-all":
+            call.body["upTo"] = call.entries[0]["upTo"]
+        elif call.path == "/orders/batch":
+            call.body["requests"] = call.entries
 
 
 def _is_too_much(error: Exception) -> bool:
