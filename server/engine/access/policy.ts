@@ -117,7 +117,7 @@ export const isOutsider = (who: Identity): boolean =>
   !who.isProviderStaff && !subjectOf(who).startsWith(invitedPrefix)
 
 /** Whether the caller listed this for the house, and is no longer one of its people. */
-function hasLeftHouse(who: Identity, listing: Listing): boolean {
+export function hasLeftHouse(who: Identity, listing: Listing): boolean {
   const known = who.standings?.known
   if (known === undefined || !isOutsider(who)) return false
   if (decideStanding(known, listing) !== 'house') return false

@@ -12,8 +12,8 @@ import {
 } from '../../../state-cluster/index.ts'
 import { may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
-import { actsAs, subjectOf } from '../../engine/auth/caller.ts'
-import { filterVisiblePeople } from './person-access.ts'
+import { subjectOf } from '../../engine/auth/caller.ts'
+import { filterVisiblePeople, isOwnEntry } from './person-access.ts'
 import { findSellersEntries } from './sellers-entries.ts'
 import { describeTexts } from './text-details.ts'
 
@@ -115,7 +115,7 @@ export class Directory {
       this.caller,
       near.map(({ id }) => id),
     )
-    return near.filter(({ addedBy, id }) => joined.has(id) || actsAs(this.caller, addedBy))
+    return near.filter((person) => joined.has(person.id) || isOwnEntry(this.caller, person))
   }
 
   /** Keeps the people whom a new entry may be matched with unasked. Another seller's entry is not among them. */

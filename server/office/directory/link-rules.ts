@@ -8,6 +8,7 @@ import type { Identity } from '../../engine/auth/auth.ts'
 import { actsAs, subjectOf } from '../../engine/auth/caller.ts'
 import { mayHandOver } from './account-use.ts'
 import { resolvePerson } from './resolved-person.ts'
+import { isColleagueIn, readListing } from './seller-standings.ts'
 
 interface Link {
   readonly bookId: string
@@ -53,13 +54,13 @@ export async function refuseLinking(
   if (await includesCaller(cluster, caller, stakes.memberIds)) return { ...notAllowed, field: 'own' }
   if (may(caller, 'people.manage')) return undefined
   if (stakes.hasBids) return notAllowed
-  const isInvited = (await cluster.read(reads.invitedStaff, {})).some(({ id }) => actsAs(caller, id))
+  const isColleague = await isColleagueIn(cluster, caller, await readListing(cluster, bookId))
   // A link reaches one sale, and a guest who is told of it can have it undone before bidding. A merge is final.
-  const isUndoable = isInvited && !isMerge && !stakes.hasUncheckedLots
+  const isUndoable = isColleague && !isMerge && !stakes.hasUncheckedLots
   if (isUndoable && (await holdsMoney(cluster, caller, bookId))) return undefined
   for (const buyerId of stakes.memberIds) {
     const person = await cluster.read(reads.person, { buyerId })
-    if (person === undefined || !(isInvited || actsAs(caller, person.addedBy))) return notAllowed
+    if (person === undefined || !(isColleague || actsAs(caller, person.addedBy))) return notAllowed
     if (!(await mayHandOver(cluster, caller, person))) return isUndoable ? inUse : notAllowed
   }
   return undefined

@@ -6,18 +6,37 @@
  */
 
 import type { SubjectId } from '../../../protocol/ids.ts'
-import { type Cluster, reads } from '../../../state-cluster/index.ts'
-import { isOutsider, may } from '../../engine/access/policy.ts'
+import { type Cluster, type PersonView, reads } from '../../../state-cluster/index.ts'
+import { findStanding, hasLeftHouse, isOutsider, may } from '../../engine/access/policy.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
 import { actsAs, subjectOf } from '../../engine/auth/caller.ts'
 import { readPeople } from './contacts.ts'
 
 const idsPerRead = 1_000
 
+interface StaffQuery {
+  readonly staffId: SubjectId
+  readonly isOutsider?: true
+  readonly hasLeftEarlier?: true
+}
+
 /** How the reads of joined people name a caller who is no operator. */
-export function describeStaff(caller: Identity): { readonly staffId: SubjectId; readonly isOutsider?: true } {
+export function describeStaff(caller: Identity): StaffQuery {
+  const staffId = subjectOf(caller)
   const needsJobs = caller.standings?.known?.hasOwnSales === true && isOutsider(caller)
-  return { staffId: subjectOf(caller), ...(needsJobs && { isOutsider: true }) }
+  if (!needsJobs) return { staffId }
+
+  const hasLeftEarlier = hasLeftHouse(caller, { sellerId: staffId })
+  return { staffId, isOutsider: true, ...(hasLeftEarlier && { hasLeftEarlier }) }
+}
+
+/** Whether the caller added this person. The guests whom a former operator added for the house stay with the house. */
+export function isOwnEntry(caller: Identity, { addedBy, isSellersEntry }: PersonView): boolean {
+  if (!actsAs(caller, addedBy)) return false
+
+  const known = caller.standings?.known
+  const wasOperator = known?.hasOwnSales === true && known.isOperator(subjectOf(caller))
+  return !wasOperator || isSellersEntry === true || findStanding(caller) === 'house'
 }
 
 /** The ids among `personIds` that the caller may see as staff. Rejects with `ClusterError`. */
@@ -36,8 +55,8 @@ export async function filterVisiblePeople(
     )
     for (const id of found.flat()) visible.add(id)
     const others = query.bidderIds.filter((id) => !visible.has(id))
-    for (const { addedBy, id } of await readPeople(cluster, others))
-      if (actsAs(caller, addedBy)) visible.add(id)
+    for (const person of await readPeople(cluster, others))
+      if (isOwnEntry(caller, person)) visible.add(person.id)
   }
   return visible
 }

@@ -11,6 +11,7 @@ import {
 } from '../../../protocol/sales/seller-standing.ts'
 import { type Cluster, type Consignor, featureNameOf, reads } from '../../../state-cluster/index.ts'
 import { chooseListedAs } from '../../engine/access/listed-as.ts'
+import { findStanding } from '../../engine/access/policy.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import type { Identity } from '../../engine/auth/auth.ts'
 import { actsAs } from '../../engine/auth/caller.ts'
@@ -79,6 +80,16 @@ export async function readListing(cluster: Reader, homeId: string): Promise<List
     (await cluster.read(reads.auction, { auctionId: homeId as AuctionId })) ??
     (await cluster.read(reads.billingBook, { bookId: homeId })).book
   )
+}
+
+/** Whether staff of a listing count as the house's: in its own listing with any token, and anywhere if invited. Rejects with `ClusterError`. */
+export async function isColleagueIn(
+  cluster: Reader,
+  staff: Identity,
+  listing: Listing | undefined,
+): Promise<boolean> {
+  if (listing !== undefined && findStanding(staff, listing) === 'house') return true
+  return (await cluster.read(reads.invitedStaff, {})).some(({ id }) => actsAs(staff, id))
 }
 
 /** Keeps a server's `Standings` up to date. It reads the register again only after a seller's entry has changed. */

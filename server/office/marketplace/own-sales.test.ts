@@ -357,6 +357,43 @@ test('SELLER11 a former operator sees the guests of their old sale only with a j
   expect(await findGuest()).toEqual([true, true])
 })
 
+test.each([false, true])(
+  'SELLER11 a former operator neither reads nor changes a guest whom they added (earlier sale: %s)',
+  async (isEarlier) => {
+    const { appoint, beforeUpgrade, get, house, openSale, outside, post, send, setFee } = await openHouse()
+    const [olga, former] = [outside('olga', 'admin'), outside('olga', 'seller')]
+    if (isEarlier) await setFee()
+    const { sale, saleId } = await (isEarlier ? beforeUpgrade(() => openSale(olga)) : openSale(olga))
+    const { id } = await post(olga, '/people', { name: 'Gus Guest', email: 'gus@example.org', saleId })
+    const tryGuest = async () => [
+      (await house.ask(`/buyers/${id}`, { token: former })).status,
+      (await send(former, 'PATCH', `/buyers/${id}`, { postalAddress: '1 Example Street' }))['status'],
+      JSON.stringify(await get(former, '/people')).includes('gus@example.org'),
+    ]
+
+    expect(await tryGuest()).toEqual([403, 403, false])
+    await appoint(sale, 'ext:olga', 'door')
+    expect(await tryGuest()).toEqual([200, 200, true])
+  },
+)
+
+test.each(Object.entries(staffKinds))(
+  'COUPLE7, SIGNIN8: a manager of the house’s sale links guests and signs a helper out (%s)',
+  async (_, hire) => {
+    const scene = await openHouse()
+    const { appoint, invite, openSale, operator, post } = scene
+    const { sale, saleId } = await openSale(operator)
+    const [manager, helper] = [await hire(scene), await invite('Vic')]
+    await appoint(sale, manager.id, 'manager')
+    await appoint(sale, helper.id, 'door')
+    const { id: bidderId } = await post(operator, '/people', { name: 'Kim Example', saleId })
+    const { id: withId } = await post(operator, '/people', { name: 'Lee Other', saleId })
+
+    expect((await post(manager.token, `${sale}/links`, { bidderId, withId }))['status']).toBe(200)
+    expect((await post(manager.token, `/staff/${helper.id}/sign-out`, { saleId }))['status']).toBe(204)
+  },
+)
+
 test('SELLER8 the refusal of a sign-in link names its own cause', async () => {
   const { appoint, invite, openSale, operator, post } = await openHouse()
   const vic = await invite('Vic')

@@ -5,6 +5,7 @@
  */
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { isKnownOperator } from '../../../protocol/sales/seller-standing.ts'
+import { isOutside } from '../../../protocol/user-ids.ts'
 import { type Cluster, ClusterError, featureNameOf, reads } from '../../../state-cluster/index.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import { hasRole, type Identity } from '../../engine/auth/auth.ts'
@@ -40,11 +41,14 @@ export class OwnSellers {
     const groupId = firstGroup(this.#cluster)
     const { earlierSellers, features } = await this.#cluster.read(reads.house, { groupId })
     if (!features.map(featureNameOf).includes('own_sales')) return false
-    if (earlierSellers === undefined) return true
 
+    // A house without earlier listings needs only the provider's operators, whose guests it keeps when they leave.
     const subject = subjectOf(caller)
+    if (earlierSellers === undefined && !isOutside(subject)) return true
+
     const isNewOperator = hasRole(caller, 'operator') && !isKnownOperator(subject, [], earlierSellers)
-    const isNewProvider = this.#isProviderStaff && !earlierSellers.isProviderStaff
+    const isNewProvider =
+      this.#isProviderStaff && earlierSellers !== undefined && !earlierSellers.isProviderStaff
     if (!isNewOperator && !isNewProvider) return true
 
     const reply = await this.#cluster.propose(groupId, {

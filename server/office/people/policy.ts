@@ -24,8 +24,9 @@ import {
   mayHandOver,
   readJoinedSales,
 } from '../directory/account-use.ts'
-import { maySeePerson } from '../directory/person-access.ts'
+import { isOwnEntry, maySeePerson } from '../directory/person-access.ts'
 import { resolvePerson } from '../directory/resolved-person.ts'
+import { isColleagueIn } from '../directory/seller-standings.ts'
 import { isOtherName, refuseLinkWebhook } from './record-policy.ts'
 
 type Changes = HttpBodyOf<'changeBuyer'>
@@ -55,7 +56,7 @@ function refuseWithoutSale({ identity }: Call, _: unknown, sale: SaleView | unde
 async function refuseSignOut(call: Call, sale: SaleView | undefined): Promise<Verdict> {
   if (may(call.identity, 'staff.manage')) return undefined
   const staff = await call.cluster.read(reads.invitedStaff, {})
-  const isColleague = staff.some(({ id }) => actsAs(identityOf(call), id))
+  const isColleague = await isColleagueIn(call.cluster, identityOf(call), sale)
   const member = staff.find(
     ({ id, role }) => id === idOf(call) && (role === 'volunteer' || role === 'seller'),
   )
@@ -76,7 +77,7 @@ export async function refuseProfile(call: Call): Promise<Verdict> {
   const seller = identityOf(call)
   const buyerId = idOf(call) as SubjectId
   const person = isId(buyerId) ? await call.cluster.read(reads.person, { buyerId }) : undefined
-  if (person && (actsAs(seller, person.addedBy) || (await maySeePerson(call.cluster, seller, buyerId))))
+  if (person && (isOwnEntry(seller, person) || (await maySeePerson(call.cluster, seller, buyerId))))
     return undefined
   return refuseRole(
     'a profile is only for the buyer, an operator, and the staff of a sale that the buyer joined',

@@ -29,11 +29,13 @@ export const joinedPeople = readOfGroup({
     limit: readLimit,
     /** `staffId` is not one of the house's people. Needs the feature `own_sales`. */
     isOutsider: added(mark),
+    /** `staffId`'s sales from before `own_sales` are the house's too. Needs that feature. */
+    hasLeftEarlier: added(mark),
   }),
   answer: message('joined people', { ids: list(id<SubjectId>()) }),
   scope: ({ groupId }) => ({ groupId }),
   dependsOn: () => [keys.sales, keys.allPaddles],
-  run({ state: { sales } }, { after = '', isOutsider, limit, paddle: number, staffId }) {
+  run({ state: { sales } }, { after = '', limit, paddle: number, staffId, ...standing }) {
     let ids: SubjectId[] = []
     /** Once the page is full, its last id: no later one can be part of it. */
     let last: SubjectId | undefined
@@ -42,7 +44,7 @@ export const joinedPeople = readOfGroup({
       if (ids.length === limit) last = ids.at(-1)
     }
     for (const sale of sales.after(undefined, sales.size)) {
-      if (staffId !== undefined && !showsGuestsTo(sale, staffId, isOutsider)) continue
+      if (staffId !== undefined && !showsGuestsTo(sale, staffId, standing)) continue
       for (const paddle of number === undefined ? sale.paddles : [sale.paddleNumbered(number)]) {
         if (paddle === undefined || paddle.bidderId <= after || paddle.bidderId > (last ?? paddle.bidderId))
           continue

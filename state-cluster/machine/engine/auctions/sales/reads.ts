@@ -279,15 +279,17 @@ const joinedBidders = readOfGroup({
     bidderIds: list(id<SubjectId>(), 1_000),
     /** `staffId` is not one of the house's people. Needs the feature `own_sales`. */
     isOutsider: added(mark),
+    /** `staffId`'s sales from before `own_sales` are the house's too. Needs that feature. */
+    hasLeftEarlier: added(mark),
   }),
   answer: list(id<SubjectId>()),
   scope: ({ groupId }) => ({ groupId }),
   dependsOn: () => [keys.sales, keys.allPaddles],
-  run({ state: { sales } }, { bidderIds, isOutsider, staffId }) {
+  run({ state: { sales } }, { bidderIds, staffId, ...standing }) {
     const asked = new Set(bidderIds)
     const joined = new Set<SubjectId>()
     for (const sale of sales.after(undefined, sales.size)) {
-      if (!showsGuestsTo(sale, staffId, isOutsider)) continue
+      if (!showsGuestsTo(sale, staffId, standing)) continue
       const paddles =
         sale.paddles.length < asked.size ? sale.paddles : bidderIds.map((one) => sale.paddleOf(one))
       for (const paddle of paddles)

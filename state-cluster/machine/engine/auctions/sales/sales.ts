@@ -170,8 +170,15 @@ const hasJob = ({ auctioneers, staff = [] }: Staffing, subject: SubjectId): bool
   auctioneers.includes(subject) || staff.some(({ id }) => id === subject)
 
 /** Somebody who is no longer one of the house's people needs a job in the house's sale, even if they created it. */
-export const showsGuestsTo = (sale: Sale, staffId: SubjectId, isOutsider: true | undefined): boolean =>
-  isOutsider && sale.listedAs === 'house' ? hasJob(sale.terms, staffId) : isLedBy(sale, staffId)
+export function showsGuestsTo(
+  sale: Sale,
+  staffId: SubjectId,
+  standing: { readonly isOutsider?: true | undefined; readonly hasLeftEarlier?: true | undefined },
+): boolean {
+  const needsJob =
+    sale.listedAs === undefined ? standing.hasLeftEarlier : sale.listedAs === 'house' && standing.isOutsider
+  return needsJob ? hasJob(sale.terms, staffId) : isLedBy(sale, staffId)
+}
 
 /** A sale's sort key, which orders sales oldest first. */
 export function placeOfSale({ id, madeMs }: { readonly id: SaleId; readonly madeMs: number }): string {
