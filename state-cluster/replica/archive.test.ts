@@ -78,7 +78,7 @@ describe('archived auctions of a replica', () => {
         await leaderOf(bench)
       }
       const { applied } = bench.only.replica
-      const group = new TestGroup()
+      const group = new TestGroup(undefined, [])
       for (const entry of bench.entriesUpTo(applied.appliedIndex)) group.apply(entry)
       expect(stateHash(applied.state)).toBe(stateHash(group.state))
       archived += 24 - applied.state.auctions.size
