@@ -36,7 +36,11 @@ class Evening {
   async open(): Promise<void> {
     const { gala } = this
     await gala.start()
-    await gala.ask('create_sale', { saleId, terms: { ...standard, title: 'Spring gala', mode: 'silent' } })
+    await gala.ask('create_sale', {
+      saleId,
+      listedAs: 'house',
+      terms: { ...standard, title: 'Spring gala', mode: 'silent' },
+    })
     for (const { id, title } of this.lots)
       await gala.ask('create_auction', {
         auctionId: id,
