@@ -28,5 +28,5 @@ export const injectedBugs = {
   keysAreNotReported: atStartOf('touch', 'touched', 'return'),
   booksHoldNothingBack: atStartOf('listMoneyHolds', 'lot', 'return []'),
   disputeHoldsNothing: atStartOf('listBookDisputes', 'book', 'return []'),
-  everySellerIsTrusted: atStartOf('isTrustedWith', 'who', 'return true'),
+  everySellerIsTrusted: atStartOf('standingAllows', 'standing', 'return true'),
 }
