@@ -25,7 +25,7 @@ export function findUsedTo(sent: readonly Call[], results: readonly unknown[]): 
   return sent
     .flatMap(({ request }) => listEntries(request).filter(isOrder))
     .map(findReach)
-    .at(-1)
+    .pop()
 }
 
 /** Lowers the `upTo` of each cancel-all that an order follows to the highest number before it. */
