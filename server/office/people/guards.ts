@@ -2,24 +2,15 @@
 import type { Permission } from '../../../protocol/http/permissions.ts'
 import { isId, type SaleId } from '../../../protocol/ids.ts'
 import { reads } from '../../../state-cluster/index.ts'
-import {
-  type Decision,
-  decideOnOwner,
-  type Guard,
-  type Guards,
-  idOf,
-  notTheOwner,
-} from '../../engine/access/guards.ts'
-import { adviseOnTrust, isStaff, isTrustedWith } from '../../engine/access/policy.ts'
-import { type FindStoredId, refuseRole } from '../../engine/access/rules.ts'
+import { decideOnOwner, type Guard, type Guards, idOf, notTheOwner } from '../../engine/access/guards.ts'
+import type { FindStoredId } from '../../engine/access/rules.ts'
 import { hasRole } from '../../engine/auth/auth.ts'
 import { findHomeId } from '../../engine/auth/link-scope.ts'
 import { problemAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
-import type { Call } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
-import { readJoinedSales } from '../directory/account-use.ts'
 import { type ResolvedPerson, resolveCaller, resolvePerson } from '../directory/resolved-person.ts'
+import { admitStaffOfGuest } from './policy.ts'
 
 declare module '../../engine/http/route.ts' {
   interface Resources {
@@ -30,19 +21,6 @@ declare module '../../engine/http/route.ts' {
 
 /** The permissions that a sale's standing gives its staff over its guests, whatever their own standing is. */
 const overGuests: readonly Permission[] = ['people.edit', 'people.sign-in']
-
-async function admitStaffOfGuest(call: Call, permission: Permission): Promise<Decision<ResolvedPerson>> {
-  const { cluster, identity } = call
-  const ownerId = idOf(call)
-  const resource = await resolvePerson(cluster, ownerId)
-
-  const sales = (await readJoinedSales(cluster, resource)).filter((sale) => isStaff(identity, sale))
-  if (sales.some((sale) => isTrustedWith(identity, permission, sale)))
-    return { resource, isGranted: true, ownerId }
-
-  // The refusal names no sale, which would tell that this person has a paddle there.
-  return refuseRole(`this needs the permission ${permission}: ${adviseOnTrust(identity, permission)}`)
-}
 
 const guardPerson =
   (refusal: () => HttpAnswer): Guard<ResolvedPerson> =>

@@ -5,11 +5,12 @@
  */
 
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
+import type { Permission } from '../../../protocol/http/permissions.ts'
 import { isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
 import { belongsTo, findRehearsalOf } from '../../../protocol/sales/practice.ts'
 import { type Cluster, type PersonView, reads, type SaleView } from '../../../state-cluster/index.ts'
-import { idOf } from '../../engine/access/guards.ts'
-import { may } from '../../engine/access/policy.ts'
+import { type Decision, idOf } from '../../engine/access/guards.ts'
+import { adviseOnTrust, isStaff, isTrustedWith, may } from '../../engine/access/policy.ts'
 import { type Policy, refuseRole, refuseStaff, type Verdict } from '../../engine/access/rules.ts'
 import { isRenewable } from '../../engine/auth/auth.ts'
 import { actsAs, subjectOf } from '../../engine/auth/caller.ts'
@@ -25,7 +26,7 @@ import {
   readJoinedSales,
 } from '../directory/account-use.ts'
 import { isOwnEntry, maySeePerson } from '../directory/person-access.ts'
-import { resolvePerson } from '../directory/resolved-person.ts'
+import { type ResolvedPerson, resolvePerson } from '../directory/resolved-person.ts'
 import { isColleagueIn } from '../directory/seller-standings.ts'
 import { isOtherName, refuseLinkWebhook } from './record-policy.ts'
 
@@ -147,4 +148,21 @@ export async function chooseLinkSale(
 
 async function hasArrived(cluster: Cluster, bookId: SaleId, holder: SubjectId): Promise<boolean> {
   return (await cluster.read(reads.arrivals, { bookId })).some(({ guestId }) => guestId === holder)
+}
+
+/** Admits the staff of a trusted sale that this person has joined. */
+export async function admitStaffOfGuest(
+  call: Call,
+  permission: Permission,
+): Promise<Decision<ResolvedPerson>> {
+  const { cluster, identity } = call
+  const ownerId = idOf(call)
+  const resource = await resolvePerson(cluster, ownerId)
+
+  const sales = (await readJoinedSales(cluster, resource)).filter((sale) => isStaff(identity, sale))
+  if (sales.some((sale) => isTrustedWith(identity, permission, sale)))
+    return { resource, isGranted: true, ownerId }
+
+  // The refusal names no sale, which would tell that this person has a paddle there.
+  return refuseRole(`this needs the permission ${permission}: ${adviseOnTrust(identity, permission)}`)
 }

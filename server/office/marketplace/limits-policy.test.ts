@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { TestHouse } from '../../testing/test-server.ts'
 import { lotsPerSellerMax } from '../directory/seller-lots.ts'
-import { salesPerSellerMax } from './sales-limit.ts'
+import { salesPerSellerMax } from './limits-policy.ts'
 
 test('SHARE5 an independent seller cannot take more than their share of the sales, and others still can', async () => {
   const house = await TestHouse.open({ settings: { requestsBurst: 10_000 } })
