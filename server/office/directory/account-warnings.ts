@@ -4,7 +4,7 @@
  *
  * Source: docs/internals/spec.md WARN1, PERMIT13.
  */
-import type { Mailer } from '../../../lib/mail/mailer.ts'
+import type { MailerStatus } from '../../../lib/mail/mailer.ts'
 import type { ServerId } from '../../../protocol/ids.ts'
 import type { AccountChange } from '../../../protocol/office/account-warnings.ts'
 import { findRehearsalOf } from '../../../protocol/sales/practice.ts'
@@ -22,7 +22,7 @@ export type WarningRequest = NonNullable<ContactCommand['warns']>
 interface WarningParts {
   readonly config: Pick<ServerConfig, 'serverId'>
   /** Returns `undefined` while no mail server is configured. */
-  readonly findMailer: () => Mailer | undefined
+  readonly findMailer: () => MailerStatus | undefined
   /** Counts a warning to an address that nobody has verified. `topic` names both. */
   readonly allowNotice: (call: Call, topic: string) => boolean
 }
