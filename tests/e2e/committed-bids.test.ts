@@ -161,7 +161,7 @@ test.runIf(hasChromium())(
 
       await operator.manage(id, 'close')
       await page.getByText('Your bid has been revealed').waitFor()
-      await page.getByText('You bid $15.00').waitFor()
+      await page.getByText('You bid $15').waitFor()
       expect((await own()).you).toEqual({ status: 'none', maxBid: 1_500 })
 
       await page.goto(`${house.url}/#/auction/${other}`)

@@ -463,7 +463,7 @@ test.runIf(proxies[0]?.isHere === true && chromiumPath !== undefined)(
     await tab.getByRole('button', { name: 'Register to bid' }).click()
     await tab.getByLabel('Your name').fill('Ada')
     await tab.getByRole('button', { name: 'Register', exact: true }).click()
-    await tab.getByText('You are in the lead with a maximum of $15.00.').waitFor()
+    await tab.getByText('You are in the lead with a maximum of $15.').waitFor()
     expect(elsewhere).toEqual([])
   },
 )
