@@ -49,7 +49,7 @@ test('ADVANCE5, LEDGER10: a sale with advance bids verifies offline, and shows n
     body: { lot: '1', title: 'Clock', openingBid: 10_000 },
   })
   for (const token of [ann, bob]) await house.ask(`/sales/${id}/paddle`, { token, body: {} })
-  expect(await run(ann, `bid ${lot} 7700`)).toMatch(/in the lead so far at .*bidding continues in the room/)
+  expect(await run(ann, `bid ${lot} 7700`)).toMatch(/in the lead so far at .*compete when the lot is called/)
   expect(await run(bob, `bid ${lot} 150`)).toContain('immediately outbid')
 
   const reads = [`/auctions/${lot}`, `/auctions/${lot}/desk`, `/sales/${id}/lots`]
