@@ -113,7 +113,7 @@ async function furnishSale() {
     sale: { id },
     bids: {},
     watching: {},
-    account: {},
+    account: { shows: 'Bids and bills' },
     invoice: { id: invoices[0]?.id, shows: 'A library globe' },
     card: { id, shows: 'card' },
     order: { id: orders[0]?.id, shows: 'A library globe' },
