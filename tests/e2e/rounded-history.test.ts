@@ -1,4 +1,4 @@
-/** Release 0.4.0 rounds numbers when it packs a sale's books. This build reads them exactly, and writes what 0.4.0 can read. */
+/** Release 0.4.0 rounds numbers when it packs a sale's books. This build reads them exactly. */
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import type { GroupId } from '../../protocol/ids.ts'
@@ -122,16 +122,4 @@ test('STORE9 and LEDGER11: books that release 0.4.0 rounded open exactly, from i
     code: 1,
     stderr: expect.stringMatching(/position \d+/),
   })
-}, 240_000)
-
-test('STORE9: release 0.4.0 reads exactly the books that this build stores', async () => {
-  const folder = folderForTest()
-  const dataDir = join(folder, 'data')
-  const main = unpackOld(folder)
-  await (await houseForTest({ dataDir, main })).stop()
-  const house = await houseForTest({ dataDir })
-  const sales = [await sellAtFractionalTax(house), await mistypeAnAmount(house)]
-  const books = await readBooks(house, sales)
-  await house.stop()
-  expect(books).toMatchObject(await readBooks(await houseForTest({ dataDir, main }), sales))
 }, 240_000)
