@@ -246,7 +246,8 @@ test('SELLER13 the end of vouching signs out the guests of the seller’s sales,
   const { appoint, get, house, openSale, operator, post, redeem, vouch } = await openHouse()
   const sal = await house.tokenFor('sal', 'seller')
   const clerk = await house.plainTokenFor('clerk', 'seller')
-  const [own, gala] = [await openSale(sal), await openSale(operator)]
+  const own = await openSale(sal)
+  const gala = await openSale(operator)
 
   async function makeLink({ sale, saleId }: typeof own, name: string) {
     await appoint(sale, 'clerk', 'door')
@@ -361,7 +362,8 @@ test.each([false, true])(
   'SELLER11 a former operator neither reads nor changes a guest whom they added (earlier sale: %s)',
   async (isEarlier) => {
     const { appoint, beforeUpgrade, get, house, openSale, outside, post, send, setFee } = await openHouse()
-    const [olga, former] = [outside('olga', 'admin'), outside('olga', 'seller')]
+    const olga = outside('olga', 'admin')
+    const former = outside('olga', 'seller')
     if (isEarlier) await setFee()
     const { sale, saleId } = await (isEarlier ? beforeUpgrade(() => openSale(olga)) : openSale(olga))
     const { id } = await post(olga, '/people', { name: 'Gus Guest', email: 'gus@example.org', saleId })
@@ -383,7 +385,8 @@ test.each(Object.entries(staffKinds))(
     const scene = await openHouse()
     const { appoint, invite, openSale, operator, post } = scene
     const { sale, saleId } = await openSale(operator)
-    const [manager, helper] = [await hire(scene), await invite('Vic')]
+    const manager = await hire(scene)
+    const helper = await invite('Vic')
     await appoint(sale, manager.id, 'manager')
     await appoint(sale, helper.id, 'door')
     const { id: bidderId } = await post(operator, '/people', { name: 'Kim Example', saleId })
