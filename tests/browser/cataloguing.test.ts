@@ -136,7 +136,10 @@ test.runIf(here)(
     await page.getByLabel('Opening bid').fill('5')
     await addLot(page, 'Anvil')
     await addLot(page, 'Bellows')
+    // The next number is suggested once the lot is stored. If it arrives while the field is being filled, the two are joined.
+    await expect.poll(() => page.getByLabel('Lot number').inputValue()).toBe('3')
     await page.getByLabel('Lot number').fill('50')
+    await expect.poll(() => page.getByLabel('Lot number').inputValue()).toBe('50')
     await addLot(page, 'Cart')
     await page.getByLabel('Take a picture').setInputFiles(photo)
     await findButton(page, 'Remove picture 1').waitFor()
