@@ -13,7 +13,7 @@ import { AppContext, useApp } from '../base/ui/app-context.ts'
 import { useModule } from '../base/ui/use-module.ts'
 import { useShared } from '../base/ui/use-shared.ts'
 import { BidNotices } from '../notices/bid-notices.ts'
-import { DismissButton, NoticeList } from '../notices/notice-list.tsx'
+import { DismissButton } from '../notices/dismiss-button.tsx'
 import { SentBidList } from '../notices/sent-bid-list.tsx'
 import { SentBids } from '../notices/sent-bids.ts'
 import { hasToast } from '../notices/toasts.tsx'
@@ -79,8 +79,9 @@ function Notices({
     <section class="notice-stack" aria-label={t`Notices`} hidden={page === 'room'}>
       {hasEnded && <SessionEnded isOnAccountPage={page === 'account'} />}
       {sent && <SentBidList bids={sent} />}
-      {tracker && <NoticeList tracker={tracker} hidesStandings={page === 'bids'} />}
-      {tracker && <SpokenNews tracker={tracker} hasFollowed={hasFollowed} />}
+      {tracker && (
+        <FollowedLots tracker={tracker} hasFollowed={hasFollowed} hidesStandings={page === 'bids'} />
+      )}
     </section>
   )
 }
@@ -93,21 +94,23 @@ function useNoticePlaces(isNeeded: boolean): void {
   useLayoutEffect(() => code?.keepNoticesClear(), [code])
 }
 
-interface SpokenNewsProps {
+interface FollowedLotsProps {
+  readonly hidesStandings: boolean
   readonly tracker: BidNotices
   /** Set here, once the guest has bid on a lot or watches one. */
   readonly hasFollowed: Signal<boolean>
 }
 
-/** A guest who follows no lot has no news, and needs none of the announcer's code. */
-function SpokenNews({ tracker, hasFollowed }: SpokenNewsProps): JSX.Element | undefined {
+/** A guest who follows no lot has no news, and needs none of the code that shows and speaks it. */
+function FollowedLots({ hasFollowed, ...shown }: FollowedLotsProps): JSX.Element | undefined {
   const app = useApp()
-  const notices = tracker.notices.value
-  const running = useShared(() => shareRunningBids(app)).auctions.value
+  const running = useShared(() => shareRunningBids(app))
   const watched = useShared(() => shareWatchList(app)).ids.value
-  if (notices.length + running.size + watched.length > 0) hasFollowed.value = true
-  const code = useModule(hasFollowed.value, () => import('../notices/announcer.tsx'))
-  return code && <code.Announcer notices={notices} running={running} watched={watched} />
+  const count = shown.tracker.notices.value.length + running.auctions.value.size + watched.length
+  if (count > 0) hasFollowed.value = true
+
+  const code = useModule(hasFollowed.value, () => import('../notices/lot-news.tsx'))
+  return code && <code.LotNews {...shown} running={running} watched={watched} />
 }
 
 const focusNotice = (): void => document.querySelector<HTMLElement>('#notices :is(a, button)')?.focus()

@@ -7,7 +7,7 @@ import { localStore } from '../base/storage.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { useModule } from '../base/ui/use-module.ts'
-import { DismissButton } from '../notices/notice-list.tsx'
+import { DismissButton } from '../notices/dismiss-button.tsx'
 
 const storageKey = `martillo.unconfirmed:${houseUrlOf(location.href)}`
 

@@ -12,7 +12,6 @@ import type { App } from '../base/app.ts'
 import { followLive } from '../base/follow-live.ts'
 import { houseUrlOf, routeOf } from '../base/route.ts'
 import { localStore } from '../base/storage.ts'
-import { announceWithdrawals } from './withdrawn-lots.ts'
 
 const rememberedDismissals = 500
 
@@ -87,7 +86,6 @@ export class BidNotices {
       () => window.removeEventListener('hashchange', navigated),
       running.value.auctions.subscribe(() => this.#update()),
       calledLot.subscribe(() => this.#update()),
-      announceWithdrawals(app, running.value),
       followLive(app, running.value.store.readRecentWins, ({ auctions }) => {
         this.#wins = auctions.filter(({ result }) => result?.cancelledTotal === undefined).reverse()
         this.#update()

@@ -7,7 +7,6 @@ import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { money } from '../base/money-text.ts'
 import { hashOf, routeOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
-import { Icon } from '../base/ui/icon.tsx'
 import { Picture } from '../base/ui/picture.tsx'
 import { useLive } from '../base/ui/use-live.ts'
 import { useModule } from '../base/ui/use-module.ts'
@@ -15,6 +14,7 @@ import { useWatchedLot } from '../base/ui/use-watched-lot.ts'
 import { isSecret, nameLot, unitsOf, winInWords } from '../base/words.ts'
 import { BidAgain } from './bid-again.tsx'
 import type { BidNotice, BidNotices } from './bid-notices.ts'
+import { DismissButton } from './dismiss-button.tsx'
 
 export function describeNotice({ kind, auction }: BidNotice): string {
   if (kind === 'outbid') return t`You have been outbid`
@@ -68,25 +68,6 @@ export function NoticeList({ tracker, hidesStandings }: NoticeListProps): JSX.El
         </div>
       )}
     </>
-  )
-}
-
-export function DismissButton({
-  about,
-  onPress,
-}: {
-  readonly about: string
-  readonly onPress: () => void
-}): JSX.Element {
-  return (
-    <button
-      type="button"
-      class="button button-quiet notice-dismiss"
-      aria-label={t`Dismiss: ${about}`}
-      onClick={onPress}
-    >
-      <Icon name="close" />
-    </button>
   )
 }
 

@@ -2,7 +2,7 @@
 import type { JSX } from 'preact'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
-import { DismissButton } from './notice-list.tsx'
+import { DismissButton } from './dismiss-button.tsx'
 import type { SentBids } from './sent-bids.ts'
 
 const looks = {
