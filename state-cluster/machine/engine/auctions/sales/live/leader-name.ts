@@ -8,7 +8,7 @@
 import type { ApplyContext, DomainState } from '../../../../core/domain.ts'
 import { type Auction, aliasOf, type Bidder, isUnnamed } from '../../auction.ts'
 import { codeOfPaddle } from '../../events.ts'
-import { stamp } from '../../publish.ts'
+import { publishPrivate, stamp } from '../../publish.ts'
 import { askingBidAt, offeredBuyNow, visibleReserve } from '../../visibility.ts'
 import type { Paddle } from '../sales.ts'
 import { nameBidder } from './names.ts'
@@ -45,12 +45,13 @@ export function renameLeader(context: ApplyContext, auction: Auction): void {
   }
   if (renamed.length === 0 || highBidder === undefined || price === undefined) return
 
+  const askingBid = askingBidAt(auction, atMs)
   const buyNow = offeredBuyNow(auction)
   context.publish({
     type: 'bid_retracted',
     ...stamp(context, auction),
     price,
-    askingBid: askingBidAt(auction, atMs),
+    askingBid,
     bidCount,
     highBidder: aliasOf(highBidder),
     bidder: aliasOf(highBidder),
@@ -59,4 +60,5 @@ export function renameLeader(context: ApplyContext, auction: Auction): void {
     seqs: [],
     renamed: true,
   })
+  publishPrivate(context, 'leading', highBidder, price, askingBid)
 }

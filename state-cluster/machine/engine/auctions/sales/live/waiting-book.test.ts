@@ -277,6 +277,8 @@ describe("a paddle's new number", () => {
     renumber(room, 'bob', 1)
     expect(room.view(id)).toMatchObject({ highBidder: 'paddle-214', bidCount: 1 })
     expect(room.events.findLast(isPublic)).toMatchObject({ highBidder: 'paddle-214', renamed: true })
+    const told = room.events.findLast(({ type }) => type === 'leading')
+    expect(told).toMatchObject({ bidderId: 'ann', seq: room.view(id).seq })
 
     room.leave('bob', 150)
     room.restart().send('open_lot')
