@@ -12,7 +12,6 @@ import type { AuctionView, Cluster, Command, Expected, SaleView } from '../../..
 import { reads, termsFault } from '../../../state-cluster/engine.ts'
 import { chooseListedAs, markListing } from '../access/listed-as.ts'
 import { missingAnswer, missingAuction } from '../access/missing-auction.ts'
-import { firstGroup } from '../access/revoked.ts'
 import { findPreview, pickStaffRole, readChanged } from '../access/sale-access.ts'
 import { hasRole } from '../auth/auth.ts'
 import { subjectOf } from '../auth/caller.ts'
@@ -26,6 +25,7 @@ import type { HttpAnswer } from '../transport/socket.ts'
 import { listAuctions } from './auction-lists.ts'
 import { buildPrivate, buildTerms } from './auction-terms.ts'
 import { BidList } from './bid-list.ts'
+import { createInCurrency } from './default-currency.ts'
 import { readRecovery } from './read-recovery.ts'
 
 export interface AuctionContext {
@@ -125,7 +125,7 @@ export function auctionHandlers(context: AuctionContext) {
       change(context, call, (base) => ({ type, ...base, ...conditionsOf(terms) }))
   return {
     listAuctions,
-    createAuction: (call, body) => createAuction(context, call, body),
+    createAuction: (call, body) => createSingleAuction(context, call, body),
     showAuction: (call) => withAuction(call, (id) => showAuction(call, id)),
     listBids: (call) => withAuction(call, (id) => listBids(call, id)),
 
@@ -140,28 +140,29 @@ export function auctionHandlers(context: AuctionContext) {
   } satisfies Partial<Handlers>
 }
 
-/** The currency that the house has chosen, and otherwise that of the settings. */
-export async function readDefaultCurrency({
-  cluster,
-  config,
-}: {
-  readonly cluster: Cluster
-  readonly config: Pick<ServerConfig, 'defaultCurrency'>
-}): Promise<string> {
-  const { settings } = await cluster.read(reads.house, { groupId: firstGroup(cluster) })
-  return settings.currency ?? config.defaultCurrency
+function createSingleAuction(
+  context: AuctionContext,
+  call: Call,
+  body: HttpBodyOf<'createAuction'>,
+): Promise<HttpAnswer> {
+  const auctionId = auctionIdOf(subjectOf(identityOf(call)), call.requestId)
+  return createInCurrency(context, {
+    named: body.currency,
+    readCreated: async () => (await context.cluster.read(reads.auction, { auctionId }))?.currency,
+    create: (currency) => createAuction(context, call, { ...body, currency }, auctionId),
+  })
 }
 
 export async function createAuction(
   context: AuctionContext,
   call: Call,
-  body: Parameters<typeof buildTerms>[0],
-  auctionId: AuctionId = auctionIdOf(subjectOf(identityOf(call)), call.requestId),
+  body: Parameters<typeof buildTerms>[0] & { readonly currency: string },
+  auctionId: AuctionId,
   sale?: SaleView,
 ): Promise<HttpAnswer> {
   const { config, cluster } = context
   const subject = subjectOf(identityOf(call))
-  const terms = buildTerms(body, body.currency ?? (await readDefaultCurrency(context)))
+  const terms = buildTerms(body, body.currency)
   // Reject invalid terms before they reach the log. The state machine would reject them in any state.
   const fault = termsFault(terms)
   if (fault !== undefined) return problemAnswer('terms_invalid', { detail: fault })

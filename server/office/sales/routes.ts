@@ -33,7 +33,7 @@ import {
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { chooseListedAs, markListing } from '../../engine/access/listed-as.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
-import { readDefaultCurrency } from '../../engine/auctions/routes.ts'
+import { createInCurrency } from '../../engine/auctions/default-currency.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
 import type { ServerConfig } from '../../engine/config.ts'
 import { wireView } from '../../engine/frames/frames.ts'
@@ -73,7 +73,7 @@ interface SaleContext extends DebtSources {
 /** Creates an auction under this id. */
 type CreateAuction = (
   call: Call,
-  body: Omit<HttpBodyOf<'createLot'>, 'lot'>,
+  body: Omit<HttpBodyOf<'createLot'>, 'lot'> & { readonly currency: string },
   lotId: AuctionId,
   sale: SaleView,
 ) => Promise<HttpAnswer>
@@ -110,15 +110,24 @@ export function saleHandlers(context: SaleContext, createAuction: CreateAuction)
   } satisfies Partial<Handlers>
 }
 
-async function createSale(
-  { cluster, config }: SaleContext,
+function createSale(context: SaleContext, call: Call, body: HttpBodyOf<'createSale'>): Promise<HttpAnswer> {
+  const { cluster } = context
+  const saleId = saleIdOf(subjectOf(identityOf(call)), call.requestId)
+  return createInCurrency(context, {
+    named: body.currency,
+    readCreated: async () => (await cluster.read(reads.sale, { saleId }))?.terms.currency,
+    create: (currency) => proposeSale(cluster, call, { ...body, currency }, saleId),
+  })
+}
+
+async function proposeSale(
+  cluster: Cluster,
   call: Call,
-  body: HttpBodyOf<'createSale'>,
+  body: HttpBodyOf<'createSale'> & { readonly currency: string },
+  saleId: SaleId,
 ): Promise<HttpAnswer> {
   const subject = subjectOf(identityOf(call))
-  const saleId = saleIdOf(subject, call.requestId)
-  const { auctioneers, draft, needsApproval, title, ...others } = body
-  const currency = others.currency ?? (await readDefaultCurrency({ cluster, config }))
+  const { auctioneers, currency, draft, needsApproval, title, ...others } = body
   const defaults = { title, currency, charges: noCharges, needsApproval, auctioneers }
   const terms = patchSale(defaults, buildSalePatch({ ...inferMode(others), ...others }))
   const fault = saleFault(terms) ?? findTimeZoneFault(others)

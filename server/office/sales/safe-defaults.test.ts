@@ -40,6 +40,33 @@ test("an auction is in the house's currency, unless it names another", async () 
   expect((await must('/auctions', seller, { ...terms, currency: 'JPY' })).body['currency']).toBe('JPY')
 })
 
+test.for([
+  ['/auctions', { title: 'Lamp', openingBid: 100, durationMs: 60_000 }],
+  ['/sales', { title: 'Lamps' }],
+] as const)('HTTP3 a retry of POST %s keeps the currency of its first attempt', async ([path, body]) => {
+  const send = (key: string, more = {}) =>
+    house.ask(path, { token: seller, key: path + key, body: { ...body, ...more } })
+  await must('/house', house.operatorToken, { currency: 'GBP' })
+  const { id } = (await send('first')).body
+
+  await must('/house', house.operatorToken, { currency: 'JPY' })
+  expect(await send('first')).toMatchObject({ status: 201, body: { id, currency: 'GBP' } })
+  for (const change of [{ title: 'Other' }, { currency: 'JPY' }])
+    expect((await send('first', change)).body).toMatchObject({ code: 'duplicate_request_differs' })
+
+  const second = await send('second')
+  expect(second.body).toMatchObject({ currency: 'JPY' })
+  await house.ask(`${path}/${second.body['id']}`, {
+    method: 'PATCH',
+    token: seller,
+    body: { currency: 'EUR' },
+  })
+  expect(await send('second')).toMatchObject({
+    status: 201,
+    body: { id: second.body['id'], currency: 'EUR' },
+  })
+})
+
 test('WIRE6 a misspelt field does not widen a write to everybody', async () => {
   const sale = `/sales/${(await must('/sales', seller, { title: 'Clocks' })).body['id']}`
   const token = house.operatorToken

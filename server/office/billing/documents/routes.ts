@@ -17,7 +17,7 @@ import { type PayerInvoice, toPayerView } from '../../../../protocol/office/bill
 import { findMailObstacle } from '../../../../protocol/office/mail-kinds.ts'
 import { type BillingBookView, bookIdOfRecord, reads } from '../../../../state-cluster/index.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
-import { readDefaultCurrency } from '../../../engine/auctions/routes.ts'
+import { readDefaultCurrency } from '../../../engine/auctions/default-currency.ts'
 import { subjectOf } from '../../../engine/auth/caller.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
