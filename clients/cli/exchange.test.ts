@@ -222,3 +222,20 @@ it('ORDER9 a repeated `--number` places nothing if its first attempt went to ses
   const { orders } = await house.call(token, 'showOwnAccount', { market: bookId.replace(':gold', '') })
   expect(orders.map(({ number, session }) => `${session}/${number}`)).toEqual(['0/1', '0/2', '18/3'])
 })
+
+it.for(['sell', 'batch'])(
+  "ORDER9 a new `order %s --number` goes to the command line's session, although session 0 has used the number",
+  async (verb) => {
+    const bookId = await openMarket(house)
+    const token = await house.tokenFor('ann', 'bidder')
+    const file = join(house.dataDir, 'new.txt')
+    writeFileSync(file, 'sell 1 11\n')
+    const first = ['--token', token, '--number', '1']
+    await done('order', 'sell', bookId, '1', '--price', '10', ...first, '--session', '0')
+
+    await done('order', verb, bookId, ...(verb === 'sell' ? ['1', '--price', '11'] : [file]), ...first)
+
+    const { orders } = await house.call(token, 'showOwnAccount', { market: bookId.replace(':gold', '') })
+    expect(orders.map(({ number, session }) => `${session}/${number}`)).toEqual(['0/1', '18/1'])
+  },
+)

@@ -39,8 +39,9 @@ export async function sendBatch(
   const { quote } = await http.book(bookId, 0)
   const text = readSmallTextFile(file)
   const chosen = number === undefined ? undefined : positive('--number', number)
-  const { nextNumber, session } = await chooseSession(http, bookId, options, chosen)
-  const requests = readBatch(text, file, quote, chosen ?? nextNumber)
+  const numbered = chosen === undefined ? undefined : readBatch(text, file, quote, chosen)
+  const { nextNumber, session } = await chooseSession(http, bookId, options, numbered ?? [])
+  const requests = numbered ?? readBatch(text, file, quote, nextNumber)
   let mayBeRetry = number !== undefined
   const onDoubt = (): void => {
     mayBeRetry = true

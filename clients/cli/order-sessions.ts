@@ -1,7 +1,9 @@
 /** Chooses the trading session that a `martillo order` command acts in. Source: docs/internals/spec.md ORDER9. */
 import { clientSessions, findClientSession } from '../../protocol/exchange/client-sessions.ts'
+import type { SingleRequest } from '../../protocol/exchange/exchange.ts'
 import type { AccountBody, OwnOrderBody } from '../../protocol/exchange/exchange-answers.ts'
 import { pageLimitMax, sessionsPerAccountMax } from '../../protocol/limits.ts'
+import { apiOf } from '../core/api/index.ts'
 import { findMarket } from '../core/exchange/merged-requests.ts'
 import type { HouseHttp } from '../core/index.ts'
 import { usageFailure } from './failure.ts'
@@ -23,25 +25,35 @@ const clientNames: Readonly<Record<number, string>> = {
 export const describeSession = (session: number): string =>
   session in clientNames ? `${session} (${clientNames[session]})` : String(session)
 
-/** The session of new orders, and the next number in it. `number` is the first order's, if the trader has chosen it. */
+/** The session of new orders, and the next number in it. `numbered` has the requests, if the trader has chosen their numbers. */
 export async function chooseSession(
   http: HouseHttp,
   bookId: string,
   options: SessionOption,
-  number: number | undefined,
+  numbered: readonly SingleRequest[],
 ): Promise<{ readonly session: number; readonly nextNumber: number }> {
   const given = options.session === undefined ? undefined : readSession(options.session)
   const account = await http.account(findMarket({ bookId }), { limit: 1 })
-  const session = given ?? findDefaultSession(account, number)
+  const session = given ?? (await findDefaultSession(http, bookId, account, numbered))
   return { session, nextNumber: (account.numbers[session] ?? 0) + 1 }
 }
 
 /** An order from before the command line had its own session is in session 0. Anywhere else, its repeat would place it again. */
-function findDefaultSession(account: AccountBody, number: number | undefined): number {
+async function findDefaultSession(
+  http: HouseHttp,
+  bookId: string,
+  account: AccountBody,
+  numbered: readonly SingleRequest[],
+): Promise<number> {
   const own = findClientSession('commandLine', account)
   const { numbers } = account
-  const mayRepeatEarlier = number !== undefined && (numbers[own] ?? 0) === 0 && number <= (numbers[0] ?? 0)
-  return mayRepeatEarlier ? 0 : own
+  const requests = numbered.filter(({ type }) => type !== 'cancel_order')
+  const areUsed = requests.length > 0 && requests.every(({ number }) => number <= (numbers[0] ?? 0))
+  if (!areUsed || (numbers[own] ?? 0) > 0) return own
+
+  // A used number places nothing, and the response says whether it went to an order with these terms.
+  const { answers } = await apiOf(http).batchOrders({ body: { bookId, session: 0, requests } })
+  return answers.some((answer) => 'code' in answer && answer.code === 'duplicate_request_differs') ? own : 0
 }
 
 /** Reads an account with all its open orders. */

@@ -138,7 +138,8 @@ async function place(side: Side, bookId: string, lots: string, options: PlaceOpt
     options.number === undefined
       ? undefined
       : readInteger('--number', options.number, 1, Number.MAX_SAFE_INTEGER)
-  const order = { ...terms, session: (await chooseSession(http, bookId, options, chosen)).session }
+  const numbered = chosen === undefined ? [] : [{ type: 'place_order', ...terms, number: chosen } as const]
+  const order = { ...terms, session: (await chooseSession(http, bookId, options, numbered)).session }
   const { answer, number } =
     chosen === undefined
       ? await placeOrder(http, order)
