@@ -317,7 +317,7 @@ from martillo.api import Api
 async def main():
     api = Api(sys.argv[1], sys.argv[2])
     everything = {"marketId": sys.argv[3].split(":")[0], "upTo": 1000}
-    sell = {"bookId": sys.argv[3], "side": "sell", "quantity": 1}
+    sell = {"bookId": sys.argv[3], "side": "sell", "quantity": int(sys.argv[4])}
     sent, ask = [], http._ask
 
     def ask_and_lose(request, timeout_s):
@@ -332,7 +332,7 @@ async def main():
     for number in range(1, 7):
         calls.append(api.cancel_orders(everything))
         calls.append(api.place_order({**sell, "number": number, "price": 1000 + number}))
-    await asyncio.gather(*calls)
+    await asyncio.gather(*calls, return_exceptions=True)
     print(json.dumps([len(set(sent)), sent.count(sent[-1]) > 1]))
 
 asyncio.run(main())
@@ -343,8 +343,14 @@ test.runIf(hasPython)(
   { timeout },
   async () => {
     const bookId = await openMarket(house)
-    expect(JSON.parse(await runPython(requotingTrader, house.server.url, token, bookId))).toEqual([3, true])
+    const requote = async (id: string, quantity: number): Promise<unknown> =>
+      JSON.parse(await runPython(requotingTrader, house.server.url, token, id, String(quantity)))
+    expect(await requote(bookId, 1)).toEqual([3, true])
     expect(await readBook(bookId)).toEqual({ accepted: range(1_001, 1_007), resting: [1_006] })
+
+    const unfundedId = await openMarket(house)
+    expect(await requote(unfundedId, 10 ** 12)).toEqual([3, true])
+    expect(await readBook(unfundedId)).toEqual({ accepted: [], resting: [] })
   },
 )
 
@@ -387,6 +393,37 @@ test.runIf(hasPython)(
     expect((await readBook(bookId)).resting).toEqual([1_001, 1_002])
   },
 )
+
+/** No order gets a response, and each attempt at one takes longer than two timeouts. */
+const silencedTrader = `
+import asyncio, json, sys, time
+from martillo import http
+from martillo.api import Api
+
+async def main():
+    api = Api(sys.argv[1], sys.argv[2], timeout_s=0.1)
+    attempts, ask = [], http._ask
+
+    def lose_orders(request, timeout_s):
+        if b"price" not in request.data:
+            return ask(request, 30)
+        attempts.append(request)
+        time.sleep(3 * timeout_s)
+        raise TimeoutError()
+
+    http._ask = lose_orders
+    order = api.place_order({"bookId": sys.argv[3], "side": "sell", "quantity": 1, "number": 1, "price": 1001})
+    cancellation = api.cancel_orders({"marketId": sys.argv[3].split(":")[0], "upTo": 1})
+    error, cancelled = await asyncio.gather(order, cancellation, return_exceptions=True)
+    print(json.dumps([error.code, len(attempts), cancelled]))
+
+asyncio.run(main())
+`
+
+test.runIf(hasPython)('CLIENT80 Python does not send an old order again', { timeout }, async () => {
+  const told = await runPython(silencedTrader, house.server.url, token, await openMarket(house))
+  expect(JSON.parse(told)).toEqual(['outcome_unknown', 1, { count: 0 }])
+})
 
 /** The first request is held until the order behind it has ended. */
 const heldTrader = `

@@ -104,6 +104,21 @@ it('CLIENT27 quotes share a frame with the cancellations that cover them, also w
   expect(transport.last.sentOf('batch_orders')).toMatchObject([{ requests }])
 })
 
+it('CLIENT27 quotes that are all refused still share a frame with their cancellations', () => {
+  const { trade, transport } = open()
+  const cancelAll = { type: 'cancel_orders', marketId: 'm', upTo: 1_000 } as const
+  void trade({ type: 'batch_orders', ...named, requests: [{ ...terms, number: 1 }] })
+  for (const number of [2, 3]) {
+    void trade({ ...cancelAll, session: 0 })
+    void trade(sell(number))
+  }
+  const replyTo = transport.last.sentOf('batch_orders')[0]?.id ?? 0
+  transport.last.push({ type: 'orders_batched', replyTo, ...named, answers: [{ code: 'book_not_open' }] })
+
+  const requests = [{ upTo: 1 }, { number: 2 }, { upTo: 2 }, { number: 3 }]
+  expect(transport.last.sentOf('batch_orders')[1]).toMatchObject({ requests })
+})
+
 it('CLIENT81 no order of a protected session goes on another socket before `open_session`', async () => {
   const { confirmProtection, reconnect, trade, transport } = open()
   void trade(protect)

@@ -166,7 +166,7 @@ export class OrderQueues {
     for (const [at, { id, request, settle }] of calls.entries())
       settle(confirm(calls.length === 1 ? outcome : pickOutcome(outcome, shares[at] as Share, request, id)))
 
-    narrowCancellations(queue.calls, findUsedTo(calls, [outcome]))
+    narrowCancellations(queue.calls, findUsedTo(calls, [outcome], outcome.type !== 'orders_batched'))
     queue.retries = 0
     queue.batchMax = Math.min(ordersPerBatchMax, 2 * queue.batchMax)
     this.#sendNext(queue)

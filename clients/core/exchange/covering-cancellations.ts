@@ -3,11 +3,12 @@
  * would cancel them if the batch were resent.
  *
  * Invariant: `upTo` is never lowered below a number that the session has used before the cancellation. The client knows that
- * number only when the exchange has just accepted an order as new.
+ * number only when the exchange has just judged an order as new, or when it has just read the account.
  * Source: docs/internals/spec.md CLIENT27.
  */
 import type { BatchedRequest } from '../../../protocol/exchange/exchange.ts'
 import { ordersPerBatchMax } from '../../../protocol/limits.ts'
+import type { RejectionCode } from '../../../protocol/rejection-codes.ts'
 import type { OrderRequest } from '../session-types.ts'
 import { findReach, isCancellation, listEntries } from './merged-requests.ts'
 
@@ -15,17 +16,40 @@ interface Call {
   request: OrderRequest
 }
 
-/** The session's highest number after a message, or `undefined` if its results do not show that. */
-export function findUsedTo(sent: readonly Call[], results: readonly unknown[]): number | undefined {
+/** The exchange gives these refusals only to an order whose number is new. */
+const judgements: readonly unknown[] = [
+  'account_suspended',
+  'book_not_open',
+  'funds_insufficient',
+  'limit_exceeded',
+  'not_filled',
+  'order_not_found',
+  'price_invalid',
+  'price_outside_band',
+  'quantity_invalid',
+  'would_take',
+] satisfies RejectionCode[]
+
+/**
+ * A number that the session has not passed after a message, or `undefined` if its results show none. `mayRepeatRefusals`: the
+ * refusal of an order may be that of an earlier attempt, and so proves nothing.
+ */
+export function findUsedTo(
+  sent: readonly Call[],
+  results: readonly unknown[],
+  mayRepeatRefusals: boolean,
+): number | undefined {
+  const entries = sent.flatMap(({ request }) => listEntries(request))
   const answers = (results as readonly object[]).flatMap((result) =>
     'answers' in result ? (result.answers as readonly object[]) : [result],
   )
-  if (!answers.some((answer) => 'orderId' in answer && !('repeated' in answer))) return undefined
+  const isNew = (answer: object = {}): boolean =>
+    'code' in answer
+      ? !mayRepeatRefusals && judgements.includes(answer.code)
+      : 'orderId' in answer && !('repeated' in answer)
 
-  return sent
-    .flatMap(({ request }) => listEntries(request).filter(isOrder))
-    .map(findReach)
-    .pop()
+  const hasNewOrder = entries.some((entry, at) => isOrder(entry) && isNew(answers[at]))
+  return hasNewOrder ? Math.max(...entries.filter(isOrder).map(findReach)) : undefined
 }
 
 /** Lowers the `upTo` of each cancel-all that an order follows to the highest number before it. */
@@ -42,7 +66,7 @@ export function narrowCancellations(waiting: Iterable<Call>, usedTo: number | un
       ordersLeft -= 1
     }
     const isCovering = entry.type === 'cancel_orders' && ordersLeft > 0 && findReach(entry) > highest
-    return isCovering ? { ...entry, upTo: highest } : entry
+    return isCovering ? { ...entry, upTo: Math.max(1, highest) } : entry
   }
 
   for (const call of calls) {

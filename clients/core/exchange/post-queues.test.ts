@@ -13,7 +13,7 @@ interface Sent {
   lose(): void
 }
 
-function open() {
+function open(unreachableRepeatsMax = 0) {
   const clock = new ManualClock()
   const sent: Sent[] = []
   const http = new HouseHttp({
@@ -22,7 +22,7 @@ function open() {
     random: () => 0,
     newId: () => 'key' as RequestId,
     timeoutMs: 1_000,
-    unreachableRepeatsMax: 0,
+    unreachableRepeatsMax,
     fetch: (url, { body = '{}', headers }) =>
       new Promise((resolve, reject) => {
         sent.push({
@@ -112,12 +112,49 @@ it('CLIENT27 a cancellation that covers later orders is narrowed only when the l
   ])
 })
 
-it('CLIENT26 a cancellation still covers an earlier order that has no number yet', async () => {
-  const { cancelAll, http, next, sell } = open()
-  void Promise.all([sell(1), placeOrder(http, order), cancelAll(), sell(9)])
-  ;(await next()).answer(placed)
-  ;(await next()).answer({ numbers: [1] })
-  expect((await next()).body.requests).toMatchObject([{ number: 2 }, { upTo: 1_000 }])
+it('CLIENT27 a refusal shows the last number too, unless it may be a repeated one', async () => {
+  const { cancelAll, http, next, sell, tell } = open()
+  const halted = problem('book_not_open', 409)
+  const resent = { headers: { 'idempotency-age': '5' } }
+  void tell(http.order('/orders', { ...order, number: 1 }, resent))
+  void Promise.all([cancelAll(), sell(2), cancelAll(), sell(3), cancelAll(), sell(4)])
+  ;(await next()).answer(halted, 409)
+
+  const alone = await next()
+  expect(alone.body).toEqual({ marketId: 'm', upTo: 1_000 })
+  alone.answer({ count: 9 })
+  ;(await next()).answer({ answers: [{ code: halted.code }, { count: 0 }], problems: [halted] })
+  expect((await next()).body.requests).toMatchObject([{ number: 3 }, { upTo: 3 }, { number: 4 }])
+})
+
+it('CLIENT26 orders without a number share a request with the cancellations that cover them', async () => {
+  const { cancelAll, http, next } = open()
+  const requote = () => [placeOrder(http, order), cancelAll(), placeOrder(http, order), cancelAll()]
+  void Promise.all(requote())
+  ;(await next()).answer({ numbers: [7] })
+
+  const first = await next()
+  expect(first.body.requests).toMatchObject([{ number: 8 }, { upTo: 8 }, { number: 9 }, { upTo: 1_000 }])
+  void Promise.all(requote())
+  first.answer({ answers: [placed, { count: 1 }, placed, { count: 1 }] })
+  expect(listNumbers(await next())).toEqual([10, undefined, 11, undefined])
+})
+
+it('CLIENT26 an order takes no number beyond a cancellation that was narrowed to its own', async () => {
+  const { cancelAll, http, next, tell } = open()
+  const told = tell(placeOrder(http, order))
+  void Promise.all([cancelAll(), placeOrder(http, order)])
+  ;(await next()).answer({ numbers: [7] })
+  for (const numbers of [
+    [8, undefined, 9],
+    [8, undefined],
+  ]) {
+    const request = await next()
+    expect(listNumbers(request)).toEqual(numbers)
+    request.answer(problem('overloaded', 503), 503)
+  }
+  ;(await next()).answer(taken, 422)
+  expect(await told).toBe(taken.code)
 })
 
 it.each([problem('field_invalid', 400), problem('overloaded', 503)])(
@@ -166,6 +203,21 @@ it('CLIENT80 the orders behind a request without a response are not placed', asy
   expect(cancellation.path).toBe('/orders/cancel-all')
   cancellation.answer({ count: 0 })
   expect(await told).toEqual(['unreachable', 'not_placed', 'not_placed', { count: 0 }])
+})
+
+it('CLIENT80 on a silent line, an order is not sent again after twice `timeoutMs`, but its cancellation is', async () => {
+  const { cancelAll, clock, next, sell, sent } = open(3)
+  const told = Promise.all([sell(1), sell(2), cancelAll()])
+  ;(await next()).answer(placed)
+
+  const attempts = [await next()]
+  while (attempts.length < 3) {
+    await vi.waitUntil(() => clock.advance(50) ?? sent.length > 0, { interval: 1 })
+    attempts.push(await next())
+  }
+  expect(attempts.map(({ path }) => path)).toEqual(['/orders/batch', '/orders/batch', '/orders/cancel-all'])
+  attempts[2]?.answer({ count: 1 })
+  expect(await told).toEqual([placed, 'outcome_unknown', { count: 1 }])
 })
 
 it('CLIENT27 an order whose retry is turned away is not reported as refused', async () => {

@@ -5,7 +5,8 @@
  *   waiting ──all that one batch can hold──▶ one request ──response──▶ the next request
  *      └── an order, after `timeoutMs` or behind a request without a response ──▶ not_placed
  *
- * Invariant: a request is sent only together with all earlier ones that have not ended, or after them.
+ * Invariant: a request is sent only together with all earlier ones that have not ended, or after them. An order is not
+ * sent again once it is twice `timeoutMs` old, unless its caller asks for that.
  * Source: docs/internals/spec.md CLIENT26, CLIENT27, CLIENT80.
  */
 import type { AccountBody, BatchBody } from '../../../protocol/exchange/exchange-answers.ts'
@@ -59,8 +60,11 @@ interface Call extends Post {
   request: OrderRequest
   /** Removes the call from its queue, and gives its caller a response or an error. */
   readonly settle: (result: unknown) => void
+  /** By the monotonic clock. */
+  readonly calledMs: number
   needsNumber: boolean
   numbersTried: number
+  hasHadTurn: boolean
   isInFlight: boolean
   isOverdue: boolean
   /** When an attempt that may have taken effect was sent, by the monotonic clock. */
@@ -104,8 +108,10 @@ export class PostQueues {
           if (result instanceof Error) reject(result)
           else resolve(result as object)
         },
+        calledMs: clock.monotonicMs(),
         needsNumber: post.options.onNumbered !== undefined,
         numbersTried: 0,
+        hasHadTurn: false,
         isInFlight: false,
         isOverdue: false,
         doubtedMs: undefined,
@@ -122,14 +128,15 @@ export class PostQueues {
 
   async #run(key: string, queue: Queue): Promise<void> {
     this.#queues.set(key, queue)
+    let usedTo: number | undefined
     while (queue.calls.size > 0) {
-      const usedTo = listOldest(queue).some(({ needsNumber }) => needsNumber)
-        ? await this.#readUsedTo(queue)
-        : 0
-      if (usedTo === undefined) continue
+      if (usedTo === undefined && listOldest(queue).some(({ needsNumber }) => needsNumber)) {
+        usedTo = await this.#readUsedTo(queue)
+        continue
+      }
 
       const calls = takeTurn(queue, usedTo)
-      if (calls.length > 0) await this.#send(queue, calls)
+      usedTo = await this.#send(queue, calls)
 
       for (const call of calls.filter((one) => queue.calls.has(one))) {
         call.isInFlight = false
@@ -153,36 +160,40 @@ export class PostQueues {
     }
   }
 
-  /** Ends each call, or leaves it at the head of the queue for another attempt. */
-  async #send(queue: Queue, calls: readonly Call[]): Promise<void> {
+  /** Ends each call, or leaves it at the head of the queue for another attempt. Returns the result of `findUsedTo`. */
+  async #send(queue: Queue, calls: readonly Call[]): Promise<number | undefined> {
     let results: readonly unknown[]
+    let isRefusedWhole = false
     try {
       results = await this.#post(calls)
       queue.batchMax = Math.min(ordersPerBatchMax, 2 * queue.batchMax)
     } catch (error) {
       if (calls.length > 1 && isTooMuch(error)) {
         queue.batchMax = Math.ceil(calls.flatMap(({ request }) => listEntries(request)).length / 2)
-        return
+        return undefined
       }
       if (error instanceof ClientError) {
         for (const call of queue.calls) dropOrder(call, 'an earlier request got no response')
-        await Promise.all(calls.map((call) => awaitRetry(call, error)))
-        return
+        // After `stopIfTooOld`, the orders end as overdue, and the cancellations are still tried.
+        if (error.code !== 'outcome_unknown') await Promise.all(calls.map((call) => awaitRetry(call, error)))
+        return undefined
       }
+      isRefusedWhole = calls.length > 1
       results = calls.map((call) => explainFailure(error, call))
     }
 
+    const mayBeResent = calls.some(({ doubtedMs, options }) => doubtedMs !== undefined || options.headers)
     for (const [at, call] of calls.entries()) {
-      call.needsNumber = mayTakeNextNumber(call, results[at], calls.slice(at + 1))
+      call.needsNumber = mayTakeNextNumber(call, results[at], queue)
       if (call.needsNumber) call.doubtedMs = undefined
       else call.settle(results[at])
     }
-    narrowCancellations(listFixed(queue), findUsedTo(calls, results))
+    return findUsedTo(calls, results, mayBeResent || isRefusedWhole)
   }
 
   /** Returns each call's response or error. Rejects if the request has failed as a whole. */
   async #post(calls: readonly Call[]): Promise<readonly unknown[]> {
-    const { clock, post } = this.#options
+    const { clock, post, timeoutMs } = this.#options
     const [{ key, options, path, request }] = calls as [Call]
     const nowMs = clock.monotonicMs()
     const isResent = (): boolean => calls.some(({ doubtedMs }) => doubtedMs !== undefined)
@@ -196,6 +207,7 @@ export class PostQueues {
           call.doubtedMs ??= nowMs
           call.options.onDoubt?.()
         }
+        stopIfTooOld(calls, clock.monotonicMs() - 2 * timeoutMs)
       },
     }
     if (calls.length === 1) return [await post(path, buildBody(request), key, shared)]
@@ -218,6 +230,13 @@ function dropOrder({ doubtedMs, isInFlight, request, settle }: Call, why: string
       ? new ClientError('not_placed', `the order was not placed: ${why}`)
       : new ClientError('outcome_unknown', `the order may have been placed, and was not sent again: ${why}`),
   )
+}
+
+/** Ends a request's retries if they could place an order from before `oldestMs`, whose reason may have passed. */
+function stopIfTooOld(calls: readonly Call[], oldestMs: number): void {
+  const isTooOld = ({ calledMs, isOverdue, options, request }: Call): boolean =>
+    isOverdue && calledMs <= oldestMs && options.onSilence === undefined && placesOrders(request)
+  if (calls.some(isTooOld)) throw new ClientError('outcome_unknown', 'an order is too old to be sent again')
 }
 
 /** A retry that is turned away for its token or its rate says nothing about an earlier attempt. */
@@ -250,29 +269,25 @@ function listOldest({ batchMax, calls }: Queue): readonly Call[] {
   return oldest
 }
 
-/** The oldest calls, up to the first whose number may still change. */
-function listFixed(queue: Queue): readonly Call[] {
+/** Chooses the calls of the next request. With `usedTo`, it numbers the orders that need it, and narrows the cancellations. */
+function takeTurn(queue: Queue, usedTo: number | undefined): readonly Call[] {
   const oldest = listOldest(queue)
-  const end = oldest.findIndex(({ options }) => options.onNumbered !== undefined)
-  return end === -1 ? oldest : oldest.slice(0, end)
-}
-
-/** Chooses the calls of the next request, and numbers those that need it, starting after `usedTo`. */
-function takeTurn(queue: Queue, usedTo: number): readonly Call[] {
-  const oldest = listOldest(queue)
-  let highest = usedTo
-  const requests = oldest.map(({ needsNumber, request }) => {
+  let highest = usedTo ?? 0
+  const drafts = oldest.map(({ needsNumber, request }) => {
     const numbered = needsNumber ? { ...request, number: highest + 1 } : request
     const orders = listEntries(numbered).filter(
       ({ type }) => type !== 'cancel_order' && type !== 'cancel_orders',
     )
     highest = Math.max(highest, ...orders.map(findReach).filter(Number.isSafeInteger))
-    return numbered
+    return { request: numbered }
   })
+  narrowCancellations(drafts, usedTo)
 
+  const requests = drafts.map(({ request }) => request)
   const calls = oldest.slice(0, countMergeable(requests, queue.batchMax, bodyBytesMax))
   for (const [at, call] of calls.entries()) {
     call.request = requests[at] as OrderRequest
+    call.hasHadTurn = true
     call.isInFlight = true
     if (call.needsNumber && 'number' in call.request) {
       call.numbersTried += 1
@@ -283,9 +298,19 @@ function takeTurn(queue: Queue, usedTo: number): readonly Call[] {
   return calls
 }
 
-/** Another client of the trader has used the order's number. It may try the next, unless a later call has cancelled everything. */
-function mayTakeNextNumber({ numbersTried }: Call, result: unknown, later: readonly Call[]): boolean {
+/**
+ * Another client of the trader has used the order's number. It may try the next, unless a later cancel-all has had its turn.
+ * That cancellation has passed, or was narrowed to the old number.
+ */
+function mayTakeNextNumber(call: Call, result: unknown, queue: Queue): boolean {
   const isTaken = result instanceof ProblemError && result.code === 'duplicate_request_differs'
-  if (!isTaken || numbersTried === 0 || numbersTried === numbersMax) return false
-  return !later.some(({ request }) => listEntries(request).some(({ type }) => type === 'cancel_orders'))
+  if (!isTaken || call.numbersTried === 0 || call.numbersTried === numbersMax) return false
+
+  const calls = [...queue.calls]
+  return !calls
+    .slice(calls.indexOf(call) + 1)
+    .some(
+      ({ hasHadTurn, request }) =>
+        hasHadTurn && listEntries(request).some(({ type }) => type === 'cancel_orders'),
+    )
 }

@@ -105,7 +105,7 @@ export interface SendOptions {
   readonly reportsOverload?: true
   /** Sends no token. */
   readonly isAnonymous?: true
-  /** Called when an attempt at a write may have taken effect without its response, so that a retry can find its own work. */
+  /** Called when an attempt at a write may have taken effect without its response, so that a retry can find its own work. It stops the retries by throwing. */
   readonly onDoubt?: () => void
 }
 

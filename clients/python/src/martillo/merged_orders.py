@@ -20,6 +20,19 @@ ORDER_TYPES = {
 ENTRIES_MAX = 100
 # A body may have 64 KiB. The rest is for the batch's own fields.
 ENTRY_BYTES_MAX = 60 * 1024
+# The exchange gives these refusals only to an order whose number is new.
+JUDGEMENTS = {
+    "account_suspended",
+    "book_not_open",
+    "funds_insufficient",
+    "limit_exceeded",
+    "not_filled",
+    "order_not_found",
+    "price_invalid",
+    "price_outside_band",
+    "quantity_invalid",
+    "would_take",
+}
 
 Body = dict[str, Any]
 
@@ -72,12 +85,20 @@ def count_mergeable(waiting: Iterable[list[Body]], entries_max: int) -> int:
     return max(1, count)
 
 
-def find_used_to(sent: list[Body], results: list[Any]) -> int | None:
-    """The session's highest number after a message. It is known only if the exchange has accepted an order as new."""
-    answers = [answer for result in results if isinstance(result, dict) for answer in result.get("answers", [result])]
-    if not any("orderId" in answer and "repeated" not in answer for answer in answers):
+def find_used_to(sent: list[Body], answers: list[Body], *, may_repeat_refusals: bool) -> int | None:
+    """A number that the session has not passed. It is known only if the exchange has just judged an order as new.
+
+    With `may_repeat_refusals`, a refusal may be that of an earlier attempt, and so proves nothing.
+    """
+
+    def is_new(answer: Body) -> bool:
+        if "code" in answer:
+            return not may_repeat_refusals and answer["code"] in JUDGEMENTS
+        return "orderId" in answer and "repeated" not in answer
+
+    if not any(is_new(answer) for entry, answer in zip(sent, answers) if not _is_cancellation(entry)):
         return None
-    return max((entry["number"] for entry in sent if not _is_cancellation(entry)), default=None)
+    return int(max(entry["number"] for entry in sent if not _is_cancellation(entry)))
 
 
 def narrow_cancellations(waiting: list[Body], used_to: int) -> None:

@@ -2,7 +2,8 @@
 
 Concurrent requests would overtake each other, and a higher order number uses up a lower one. So one request is in
 flight, and those that wait leave together in the next. An order that waits too long, or behind a request that gets no
-response, is not placed. Source: docs/internals/spec.md CLIENT27, CLIENT80.
+response, is not placed. None is sent again once it is twice `timeout_s` old.
+Source: docs/internals/spec.md CLIENT27, CLIENT80.
 """
 
 from __future__ import annotations
@@ -38,6 +39,8 @@ class _Call:
     # Empty for a request that goes alone.
     entries: list[Body]
     result: asyncio.Future[Any]
+    # When an order becomes too old to be sent again.
+    too_old_ms: float
     is_in_flight: bool = False
     is_overdue: bool = False
     # When an attempt that may have taken effect was sent.
@@ -52,6 +55,10 @@ class _Queue:
     entries_max: int = ENTRIES_MAX
     # The event loop keeps no strong reference to a task.
     worker: asyncio.Task[None] | None = None
+
+
+class _TooOld(Exception):
+    """Ends the retries of a request. Its orders then end as overdue, and its cancellations are still tried."""
 
 
 class Turn:
@@ -75,9 +82,13 @@ class Turn:
         return min((call.doubted_ms for call in self._calls if call.doubted_ms is not None), default=None)
 
     def note_doubt(self) -> None:
-        """Call when an attempt may have taken effect without its response."""
+        """Call when an attempt may have taken effect without its response. Raises if a retry could place an old order."""
         for call in self._calls:
             call.doubted_ms = call.doubted_ms or self._began_ms
+
+        old = (call for call in self._calls if call.is_overdue and call.too_old_ms <= monotonic_ms())
+        if any(places_orders(call.path, call.body) for call in old):
+            raise _TooOld
 
 
 Post = Callable[[str, Body, dict[str, str], Turn], Awaitable[Any]]
@@ -92,7 +103,8 @@ class OrderQueues:
     async def add(self, path: str, body: Body, headers: dict[str, str], *, may_merge: bool) -> Any:
         """Returns the request's own response. Cancelling the caller does not stop a request that is in flight."""
         loop = asyncio.get_running_loop()
-        call = _Call(path, body, headers, list_entries(path, body) if may_merge else [], loop.create_future())
+        entries = list_entries(path, body) if may_merge else []
+        call = _Call(path, body, headers, entries, loop.create_future(), monotonic_ms() + 2_000 * self._timeout_s)
         key = (loop, *find_trading_session(body))
         queue = self._queues.setdefault(key, _Queue())
         queue.calls[call] = None
@@ -122,7 +134,8 @@ class OrderQueues:
                 call.result.cancel()
 
     async def _send(self, queue: _Queue, calls: list[_Call]) -> None:
-        """Ends each call, or leaves it at the head of the queue for a smaller batch."""
+        """Ends each call, or leaves it at the head of the queue for another attempt."""
+        is_refused_whole = False
         try:
             results = await self._post_together(calls)
             queue.entries_max = min(ENTRIES_MAX, 2 * queue.entries_max)
@@ -130,15 +143,20 @@ class OrderQueues:
             if len(calls) > 1 and _is_too_much(error):
                 queue.entries_max = (sum(len(call.entries) for call in calls) + 1) // 2
                 return
-            if isinstance(error, ClientError):
+            if isinstance(error, (ClientError, _TooOld)):
                 for call in queue.calls:
                     _drop_order(call, "an earlier request got no response")
+            if isinstance(error, _TooOld):
+                return
+            is_refused_whole = len(calls) > 1
             results = [_explain(error, call) for call in calls]
 
         for call, result in zip(calls, results):
             _settle(call, result)
 
-        used_to = find_used_to([entry for call in calls for entry in call.entries], results)
+        sent = [entry for call in calls for entry in call.entries]
+        is_resent = any(call.doubted_ms is not None for call in calls)
+        used_to = find_used_to(sent, _list_answers(results), may_repeat_refusals=is_resent or is_refused_whole)
         if used_to is not None:
             _narrow_waiting(queue, used_to)
 
@@ -165,6 +183,12 @@ def _take_turn(queue: _Queue) -> list[_Call]:
     for call in calls:
         call.is_in_flight = True
     return calls
+
+
+def _list_answers(results: list[Any]) -> list[Body]:
+    """The results of several calls, as the answers of one batch."""
+    bodies = ({"code": getattr(one, "code", None)} if isinstance(one, Exception) else one for one in results)
+    return [answer for body in bodies for answer in body.get("answers", [body])]
 
 
 def _narrow_waiting(queue: _Queue, used_to: int) -> None:
