@@ -50,6 +50,7 @@ const bookAnswers: Readonly<Record<string, object>> = {
     isHandedOver: false,
     shipment: 'none',
   } satisfies PurchaseState,
+  '/orders/deliveries': [],
   '/books/beginCharge': { outcome: 'begun', attempt: { id: 'a', amount: 100 } },
 }
 

@@ -2,13 +2,14 @@
  * `martillo orders`, `payments`, `distribution`, `delivery` and `reporting`: one after-sale service in its own process.
  *
  * Only orders connects to the state cluster. Any number of processes can run the same service, and share its work.
- * Invariant: the process starts and waits while its database, the broker or another service is down.
+ * Invariant: the process starts and waits while its database, the broker or another service is down. No other
+ * service touches its database, the broker or a provider before orders has responded, because it may belong to a trial copy.
  * Source: docs/guides/after-sale.md; docs/internals/spec.md AFTER19.
  */
 
 import { randomBytes } from 'node:crypto'
 import { followClusterDrill } from '../deployment/backup/cluster-drill.ts'
-import { stopWhenReplaced } from '../deployment/backup/drill-mode.ts'
+import { startUnlessDrill, stopWhenReplaced } from '../deployment/backup/drill-mode.ts'
 import { drillSection } from '../deployment/backup/settings.ts'
 import {
   afterSaleSection,
@@ -32,9 +33,10 @@ import {
 import { ConfigError, configSection, integer, type LoadedConfig, text } from '../lib/runtime/config.ts'
 import { type StartService, startServices } from '../lib/runtime/services.ts'
 import { type TcpOptions, tcpDial } from '../lib/wire/tcp.ts'
-import type { ConsumerName, DatabaseName } from '../services/after-sale/index.ts'
+import type { ConsumerName, DatabaseName, Started } from '../services/after-sale/index.ts'
 import { connectCluster, ordersPrincipal } from '../state-cluster/index.ts'
 import { loadAfterSale, open, openBroker, openPeers, startConfigured } from './wiring/after-sale.ts'
+import { awaitOrders } from './wiring/await-orders.ts'
 import { followClusterKeys, keysService } from './wiring/cluster-keys.ts'
 import { floorService } from './wiring/floor.ts'
 import { openHealth } from './wiring/health.ts'
@@ -113,19 +115,27 @@ async function run(name: ConsumerName, options: Options, connect?: (start: Start
       cluster: link?.cluster,
       lookUpDeliveries,
     }
-    const bus = (await openBroker(start, parts, [...peers.keys()])) ?? new HttpBus(peers, subscriptions)
     const urlOf = (database: DatabaseName): string => config.afterSale[settingOfDatabase(database)] as string
     const providers = chooseProviders(config.afterSale)
-    const running = await startConfigured(
-      start,
-      { ...parts, ordersPeer: peers.get('orders') },
-      { names: [name], bus, urlOf, providers, isShared: true },
-    )
+
+    let started: Started | undefined
+    const hold = name === 'orders' ? drill : await awaitOrders(start, lookUpDeliveries, options)
+    await startUnlessDrill(start, hold, options, async (start) => {
+      const bus = (await openBroker(start, parts, [...peers.keys()])) ?? new HttpBus(peers, subscriptions)
+      const running = await startConfigured(
+        start,
+        { ...parts, ordersPeer: peers.get('orders') },
+        { names: [name], bus, urlOf, providers, isShared: true },
+      )
+      started = { running, bus }
+    })
+
     const token = config.services.afterSaleToken as string
     const { url } = await open(start, 'port', () =>
-      openServicePort(running, bus, token, { ...config.listen, clock, logger }),
+      openServicePort(() => started, token, { ...config.listen, clock, logger }),
     )
-    const isReady = (): boolean => name === 'reporting' || running[name]?.isWriter === true
+    const isReady = (): boolean =>
+      name === 'reporting' ? started !== undefined : started?.running[name]?.isWriter === true
     const health = await open(start, 'health', () =>
       openHealth(config.process, {
         metrics,

@@ -11,6 +11,7 @@ import { parse } from 'yaml'
 import { knownVariables, type RoleName, roles } from '../../cmd/roles.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import { createMetrics } from '../../lib/runtime/metrics.ts'
+import { Door } from '../../tests/chaos/door.ts'
 import { startLocalQueue, variablesOf } from '../../tests/support/local-queue.ts'
 import { freePort, removeFolder, temporaryFolder } from '../../tests/support/processes.ts'
 import { listMetrics } from '../documents/metrics-page.ts'
@@ -51,6 +52,8 @@ beforeAll(async () => {
   // The AWS SDK reads the environment of the process itself.
   for (const [name, value] of Object.entries(variablesOf(queue))) vi.stubEnv(name, value)
   cleanUps.push(() => vi.unstubAllEnvs())
+  const orders = await Door.open((_, response) => response.end('{"answer":[]}'))
+  cleanUps.push(() => orders.close())
   const env = {
     ...variablesOf(queue),
     MARTILLO_CLUSTER_SECRET: randomBytes(32).toString('base64url'),
@@ -58,12 +61,12 @@ beforeAll(async () => {
     MARTILLO_MEMBERS: `1=127.0.0.1:${port}`,
     MARTILLO_STATE_NODES: `127.0.0.1:${port}`,
     MARTILLO_NODE_ID: '1',
-    // A service starts, and has its metrics, while everything that it needs is down.
+    // A service starts, and has its metrics, while everything that it needs is down, except orders.
     MARTILLO_PAYMENTS_DATABASE_URL: 'postgres://127.0.0.1:1/payments',
     MARTILLO_PAYMENTS_URL: 'http://127.0.0.1:1',
     MARTILLO_AFTER_SALE_TOKEN: randomBytes(32).toString('base64url'),
     MARTILLO_AFTER_SALE_SERVICES: ['orders', 'payments', 'distribution', 'delivery']
-      .map((name) => `${name}=http://127.0.0.1:1`)
+      .map((name) => `${name}=${name === 'orders' ? orders.url : 'http://127.0.0.1:1'}`)
       .join(','),
     MARTILLO_BACKUP_TO: join(folder, 'backup'),
     MARTILLO_LOG_LEVEL: 'error',

@@ -21,7 +21,7 @@ describe.skipIf(!hasPostgres)('the desk', () => {
     const running = await runAfterSale(await newDatabases(server), { source: sourceOf(salesOf(3)) })
     await vi.waitFor(async () => expect(await running.states()).toEqual({ delivered: 3 }), 60_000)
     const address = { host: '127.0.0.1', port: 0, clock: systemClock, logger: silentLogger }
-    const port = await openServicePort(running, directBus([]), 'token', address)
+    const port = await openServicePort(() => ({ running, bus: directBus([]) }), 'token', address)
     const client = new HttpClient({ url: port.url, token: 'token' })
     onTestFinished(() => {
       client.close()

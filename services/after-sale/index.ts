@@ -29,7 +29,7 @@ export { balanceCalls, type Peer } from './kit/peers.ts'
 export { orderIdOf, type Sale, type SalesSource } from './orders/bridge.ts'
 export { readStoredSimulations } from './orders/simulated.ts'
 export { stripeProvider } from './payments/stripe.ts'
-export { openServicePort } from './service-port.ts'
+export { openServicePort, type Started } from './service-port.ts'
 
 /** Each broker's client is loaded only where it is used. */
 export const loadAmqpBus = async () => (await import('./bus/amqp.ts')).AmqpBus

@@ -15,9 +15,14 @@ import { messageBytesMax } from './bus/message.ts'
 import { jsonOf, type Listener, type ListenOptions, listen, RequestError } from './kit/http-server.ts'
 import { queries } from './queries.ts'
 
+export interface Started {
+  readonly running: Running
+  readonly bus: Bus
+}
+
+/** Every request gets status 503 until `readStarted` has a result. */
 export function openServicePort(
-  running: Running,
-  bus: Bus,
+  readStarted: () => Started | undefined,
   token: string,
   options: ListenOptions,
 ): Promise<Listener> {
@@ -26,6 +31,10 @@ export function openServicePort(
     bodyBytesMax: messageBytesMax,
     requestsPerSecond: 10_000,
     async handle({ body, path }) {
+      const started = readStarted()
+      if (started === undefined) throw new RequestError(503, 'this service starts when orders responds')
+
+      const { bus, running } = started
       const [, service = '', name = ''] = path.split('/')
       if (service === 'books') {
         const call = bookCalls.find((one) => one === name)

@@ -1,4 +1,6 @@
 /** The after-sale services as separate processes on the direct bus, behind a server. One of them goes back to the last release. */
+import { once } from 'node:events'
+import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
 import { Webhook } from 'standardwebhooks'
@@ -6,10 +8,12 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { hasPostgres, testPostgres } from '../../services/after-sale/testing/postgres.ts'
 import { Door } from '../chaos/door.ts'
 import { openLimits } from '../chaos/drill.ts'
+import { folderForTest } from '../support/backups.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { openOrderServices } from '../support/order-services.ts'
-import { call, freePort, martillo, succeeded } from '../support/processes.ts'
+import { builtMain, call, freePort, martillo, succeeded } from '../support/processes.ts'
 import { lastRelease, unpackRelease } from '../support/releases.ts'
+import { Station } from '../support/station.ts'
 
 const patience = { timeout: 120_000, interval: 200 }
 const secret = `whsec_${'A'.repeat(32)}`
@@ -113,4 +117,54 @@ test('AFTER19 a service without its settings says which ones it needs', async ()
   const { code, stderr } = await martillo(['payments'])
   expect(code).not.toBe(0)
   expect(stderr).toMatch(/MARTILLO_PAYMENTS_DATABASE_URL.*MARTILLO_AFTER_SALE_SERVICES/s)
+})
+
+test('BACKUP10 a service touches neither its database nor the broker until orders responds, which it does not in a trial', async () => {
+  let isLive = false
+  let refusals = 0
+  const orders = await Door.open(async (_, response) => {
+    if (!isLive) refusals += 1
+    response.writeHead(isLive ? 200 : 503).end('{"answer":[]}')
+  })
+  onTestFinished(() => orders.close())
+  let connections = 0
+  const outside = createServer((socket) => {
+    connections += 1
+    socket.destroy()
+  })
+  await once(outside.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void outside.close())
+
+  const outsideHost = `127.0.0.1:${(outside.address() as AddressInfo).port}`
+  const services = ['orders', 'payments', 'distribution', 'delivery'].map((name) => `${name}=${orders.url}`)
+  const token = 't'.repeat(32)
+  const port = await freePort()
+  const dataDir = folderForTest()
+  const payments = new Station({
+    name: 'payments',
+    argv: [builtMain(), 'payments', '--port', String(port), '--data', dataDir, '--json'],
+    env: {
+      MARTILLO_AFTER_SALE_SERVICES: services.join(','),
+      MARTILLO_AFTER_SALE_TOKEN: token,
+      MARTILLO_PAYMENTS_DATABASE_URL: `postgres://martillo@${outsideHost}/payments`,
+      MARTILLO_AMQP_URL: `amqp://${outsideHost}`,
+    },
+    logFile: join(dataDir, 'payments.log'),
+    dataDir,
+    address: '127.0.0.1',
+    port,
+  })
+  onTestFinished(() => payments.kill())
+  await payments.start()
+
+  await vi.waitUntil(() => refusals >= 3, patience)
+  expect(connections).toBe(0)
+  expect(await call(payments.url, 'POST', '/payments/parked', { token, body: {} })).toMatchObject({
+    status: 503,
+  })
+  expect(payments.log).toContain('orders does not run in drill mode')
+
+  isLive = true
+  await vi.waitUntil(() => connections > 0, patience)
+  expect(await payments.stop()).toMatchObject({ code: 0 })
 })

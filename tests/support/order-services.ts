@@ -69,8 +69,10 @@ export async function openOrderServices(
         })
       stations[name] = processes[name][0] as Station
     }
-    const first = Object.values(processes).flatMap((all) => all.slice(0, processCount))
-    await Promise.all(first.map((station) => station.start()))
+    // The others would start their work only in the background, once orders responds.
+    const { orders, ...others } = processes
+    for (const services of [[orders], Object.values(others)])
+      await Promise.all(services.flatMap((all) => all.slice(0, processCount).map((one) => one.start())))
   } catch (error) {
     await close()
     throw error

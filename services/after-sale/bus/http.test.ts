@@ -8,7 +8,7 @@ import { HttpBus } from './http.ts'
 
 async function open(logger = silentLogger) {
   const receiver = new HttpBus(new Map(), testSubscriptions)
-  const { close, url } = await openServicePort({}, receiver, 'token', {
+  const { close, url } = await openServicePort(() => ({ running: {}, bus: receiver }), 'token', {
     host: '127.0.0.1',
     port: 0,
     clock,
