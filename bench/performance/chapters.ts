@@ -35,7 +35,8 @@ const exhaust = defineChapter(exhaustFigures, ({ houses }) => ({
   title: 'More bids than a server can take',
   text: `The run measures a base rate with 256 bids in flight. A flood then aims at a multiple of that rate, without waiting for responses.
 The server refuses what it cannot take, and closes flooding sockets, so a large flood sends fewer bids than it aims at.
-Meanwhile, twenty ordinary bidders each send one bid at a time. ${houses.map(({ kind, peakPerSecond }) => `The base rate of ${kind === 'cluster' ? 'the cluster' : kind} was ${formatMeasured(peakPerSecond)} bids per second.`).join(' ')}`,
+Meanwhile, twenty ordinary bidders each send one bid at a time. ${houses.map(({ kind, peakPerSecond }) => `The base rate of ${kind === 'cluster' ? 'the cluster' : kind} was ${formatMeasured(peakPerSecond)} bids per second.`).join(' ')}
+The cluster's rate under [Durable bids](#durable-bids) differs, because that is another run, of another commit, with half as many bidders and shorter rounds.`,
   comparison: {
     heads: [
       'Deployment',

@@ -1,4 +1,4 @@
-/** Converts between HTTP bodies and the state machine's sales and paddles. Names are added separately (people/contacts.ts). */
+/** Converts between HTTP bodies and the state machine's sales and paddles. Names are added separately (directory/contacts.ts). */
 
 import { pick } from 'es-toolkit'
 import { postponedChoiceMs } from '../../../protocol/auctions/recovery.ts'

@@ -135,7 +135,7 @@ export class Bidder extends Stored {
   }
 }
 
-/** The part of an owning server (owners/servers.ts) that an auction uses. */
+/** The part of an owning server (servers.ts) that an auction uses. */
 export interface Owner {
   readonly id: ServerId
   /** Whether auctions can be assigned to this server. */
