@@ -71,7 +71,7 @@ export const roomShort = defineChapterOfRuns(endingFigures, (all) => {
     title: 'How many guests one server holds',
     text: `One \`martillo start\` holds a silent auction. Each guest has 20 cards on the screen and, every 30 s, opens a lot and bids. Just before the close, the server is killed and started again.
 The guests go on bidding while their pages reconnect, and then all lots close together. Recovery is timed from when the server listens again.
-[Choosing a machine](../internals/speed.md#choosing-a-machine) turns these figures into advice.
+[Choosing a machine](../operating/one-server.md#choosing-a-machine) turns these figures into advice.
 
 Some guests run the pages' code, and the others replay their requests on other lots. None loads pictures. **The limits on registrations and the extension after a failure are raised.**
 The server has a lower CPU priority than the load generator. Each column is one run. Among several rounds, it is the one with the median recovery.`,
