@@ -1,4 +1,5 @@
 /** The HTTP handler that lists sales. Source: docs/reference/protocol.md, "Sales". */
+import { partition } from 'es-toolkit'
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import { currentAfterCloseMs, pageLimitDefault } from '../../../protocol/limits.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
@@ -6,15 +7,34 @@ import type { SaleBody, SalesBody } from '../../../protocol/sales/sale-answers.t
 import { placeOfSale, reads, type SaleView } from '../../../state-cluster/index.ts'
 import { isStaff } from '../../engine/access/policy.ts'
 import { maySeeSale } from '../../engine/access/sale-access.ts'
-import { expireAfter } from '../../engine/dependencies.ts'
+import { type Caller, expireAfter } from '../../engine/dependencies.ts'
 import { jsonAnswer } from '../../engine/http/answers.ts'
 import type { Call } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { readAllSales } from '../directory/all-sales.ts'
 import { saleBody } from './sale-bodies.ts'
 
-const isCurrent = ({ lots, stage, terms }: SaleView, nowMs: number): boolean =>
-  stage !== 'draft' && lots > 0 && (terms.closesAtMs ?? nowMs) >= nowMs - currentAfterCloseMs
+/** The latest time that a sale's terms give to any lot. Without one, it is when the sale was created. */
+function findLastDate({ lots, madeMs, terms }: SaleView): number {
+  const parts = [terms, ...(terms.sections ?? [])]
+  const dates = parts.map(({ closesAtMs, opensAtMs }) => closesAtMs ?? opensAtMs ?? madeMs)
+  return Math.max(...dates) + (lots - 1) * (terms.closesEveryMs ?? 0)
+}
+
+/** Whether a sale's dates are over three days ago. A pause holds its lots beyond them. */
+function isPast(call: Caller, sale: SaleView, nowMs: number): boolean {
+  if (sale.pausedAtMs !== undefined) return false
+
+  const leftMs = findLastDate(sale) + currentAfterCloseMs - nowMs
+  if (leftMs >= 0) expireAfter(call, leftMs)
+  return leftMs < 0
+}
+
+/** Without a closing time, the terms do not tell whether a sale has finished, so it stays current. */
+const isCurrent = (call: Caller, sale: SaleView, nowMs: number): boolean =>
+  sale.stage !== 'draft' &&
+  sale.lots > 0 &&
+  (sale.terms.closesAtMs === undefined || !isPast(call, sale, nowMs))
 
 /** Lists the sales of all groups, one group after another. The cursor is `GROUP.PLACE`. */
 export async function listSales(call: Call<HttpQueryOf<'sales'>>, nowMs: number): Promise<HttpAnswer> {
@@ -24,13 +44,8 @@ export async function listSales(call: Call<HttpQueryOf<'sales'>>, nowMs: number)
     staffed === undefined
       ? maySeeSale(identity, sale) && !sale.isHidden && !isPractice(sale.id)
       : isStaff(identity, sale)
-  function isWanted(sale: SaleView): boolean {
-    if (current === undefined) return isShown(sale)
-    if (!isCurrent(sale, nowMs)) return false
-    const { closesAtMs = Number.POSITIVE_INFINITY } = sale.terms
-    expireAfter(call, closesAtMs + currentAfterCloseMs - nowMs)
-    return isShown(sale)
-  }
+  const isWanted = (sale: SaleView): boolean =>
+    (current === undefined || isCurrent(call, sale, nowMs)) && isShown(sale)
   const describe = (sale: SaleView): SaleBody => ({
     ...saleBody(sale, identity),
     ...(staffed !== undefined && { createdAt: sale.madeMs }),
@@ -38,7 +53,11 @@ export async function listSales(call: Call<HttpQueryOf<'sales'>>, nowMs: number)
 
   if (newest !== undefined) {
     const all = (await readAllSales(cluster)).filter(isWanted).sort((one, other) => one.madeMs - other.madeMs)
-    return jsonAnswer(200, { sales: all.slice(-newest).reverse().map(describe) } satisfies SalesBody)
+    // Otherwise finished live sales would push out a sale that was created long before its day.
+    const [past, others] = partition(all, (sale) => current !== undefined && isPast(call, sale, nowMs))
+    const kept = new Set([...past, ...others].slice(-newest))
+    const sales = all.filter((sale) => kept.has(sale)).reverse()
+    return jsonAnswer(200, { sales: sales.map(describe) } satisfies SalesBody)
   }
 
   const dot = cursor.indexOf('.')

@@ -1,0 +1,61 @@
+import { afterEach, beforeEach, expect, test } from 'vitest'
+import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
+import { StandingClock } from '../../testing/standing-clock.ts'
+import { TestHouse } from '../../testing/test-server.ts'
+
+const dayMs = 86_400_000
+let clock: StandingClock
+let house: TestHouse
+
+beforeEach(async () => {
+  clock = new StandingClock()
+  house = await TestHouse.open({ clock })
+})
+afterEach(() => house.close())
+
+const inDays = (days: number): number => clock.nowMs() + days * dayMs
+
+async function post(path: string, body: object = {}): Promise<string> {
+  const answer = await house.ask(path, { token: house.operatorToken, body })
+  expect(answer.status, JSON.stringify(answer.body)).toBeLessThan(300)
+  return String(answer.body['id'])
+}
+
+/** Each sale has two lots, and is newer than the one before. */
+async function addSale(title: string, terms: object): Promise<string> {
+  clock.advance(1)
+  const id = await post('/sales', { title, ...terms })
+  for (const lot of ['1', '2']) await post(`/sales/${id}/lots`, { lot, title, openingBid: 1_000 })
+  return id
+}
+
+async function listCurrent(newest: number): Promise<string[]> {
+  const { body } = await house.ask(`/sales?current=true&newest=${newest}`)
+  return (body['sales'] as SaleBody[]).map(({ title }) => title)
+}
+
+test('HOME1 a sale is current until three days after its last section or lot, and during a pause', async () => {
+  const silent = { mode: 'silent', closesAt: inDays(1) }
+  const later = { id: 'later', title: 'Later' }
+  await addSale('Plain', silent)
+  await addSale('Section', { ...silent, sections: [{ ...later, mode: 'silent', closesAt: inDays(8) }] })
+  await addSale('Dinner', { ...silent, sections: [{ ...later, mode: 'live', opensAt: inDays(8) }] })
+  await addSale('In turn', { closesAt: inDays(1), closesEveryMs: dayMs })
+  await post(`/sales/${await addSale('Paused', silent)}/pause`, { reason: 'Snow' })
+
+  clock.advance(4.5 * dayMs)
+  expect(await listCurrent(9)).toEqual(['Paused', 'In turn', 'Dinner', 'Section'])
+  clock.advance(7 * dayMs)
+  expect(await listCurrent(9)).toEqual(['Paused'])
+})
+
+test('HOME1 live sales of past weeks make room for an older sale whose day is still to come', async () => {
+  await addSale('Annual', { mode: 'live', opensAt: inDays(30) })
+  await addSale('Undated', { mode: 'live' })
+  await addSale('Weekly', { mode: 'live', opensAt: inDays(1) })
+  expect(await listCurrent(2)).toEqual(['Weekly', 'Undated'])
+
+  clock.advance(5 * dayMs)
+  expect(await listCurrent(2)).toEqual(['Weekly', 'Annual'])
+  expect(await listCurrent(3)).toEqual(['Weekly', 'Undated', 'Annual'])
+})
