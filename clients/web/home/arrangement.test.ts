@@ -57,6 +57,11 @@ test('HOME1 a live sale has a row during a pause or a break, and a gala has one 
   })
 })
 
+test('HOME1 a gala keeps its row between its silent section and its auctioneer', () => {
+  const between = { scheduled: 4, over: 6, sold: 5, live: { uncalled: '7..10' } }
+  expect(arrange(buildSale('Gala', {}, between))).toEqual({ rows: ['Gala'], coming: [] })
+})
+
 test('HOME3 a charity’s sale is its only one for three days after the end, if it has sold a lot', () => {
   const ended = { scheduled: 0, over: 10, sold: 7 }
   const findTitle = (...sales: CurrentSale[]) => findOnlySale(sales, nowMs)?.sale.title

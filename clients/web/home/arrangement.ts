@@ -42,9 +42,9 @@ export function findOnlySale(sales: readonly CurrentSale[], nowMs: number): Curr
 /** The lots that are open or paused. */
 const countRunning = ({ summary }: CurrentSale): number => summary.count - summary.over - summary.scheduled
 
-/** A withdrawn lot ends without the sale having begun, so ended lots do not tell. */
+/** A withdrawn lot ends without the sale having begun, so of the ended lots only sold ones tell. */
 const hasBegun = (current: CurrentSale): boolean =>
-  countRunning(current) > 0 || current.summary.live?.lastCalledAt !== undefined
+  countRunning(current) > 0 || current.summary.sold > 0 || current.summary.live?.lastCalledAt !== undefined
 
 /** A gala may run a silent section beside its auctioneer. */
 const hasUncalledBidding = (current: CurrentSale): boolean =>
