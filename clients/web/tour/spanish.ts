@@ -19,7 +19,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Make an announcement,': 'Publica un anuncio',
   'More of the tour': 'Más del recorrido',
   'Nothing is really sold.': 'Nada se vende de verdad.',
-  'Open lot 1,': 'Abre el lote 1,',
+  'Open a lot,': 'Abre un lote,',
   Organiser: 'Organizador',
   'Press Bidder': 'Pulsa Postor',
   'The e-mail that bidders would get. None of it leaves this computer.':

@@ -30,7 +30,7 @@ const nameRole = (role: Role): string =>
 function suggest(role: Role | undefined, hasKey: boolean): readonly [string, string] {
   if (!hasKey) return [t`Bid on any lot.`, t`The other bidders are simulated.`]
   if (role === 'bidder') return [t`Bid on a gala prize.`, t`A rival outbids you, and the inbox shows it.`]
-  if (role === 'auctioneer') return [t`Open lot 1,`, t`watch the bids come in, and sell it.`]
+  if (role === 'auctioneer') return [t`Open a lot,`, t`watch the bids come in, and sell it.`]
   if (role === 'organiser') return [t`Make an announcement,`, t`then extend the bidding.`]
   return [t`Press Bidder`, t`to begin the tour.`]
 }
