@@ -126,6 +126,8 @@ try {
   for (const address of [`sale/${silentId}`, `auction/${silentId}:1`, `sale/${silentId}`]) {
     await phone.goto(`${house.url}/#/${address}`)
     await phone.getByRole('button', { name: 'Register to bid' }).waitFor()
+    // The total arrives with the next tick.
+    if (screens.length === 0) await phone.getByText('raised of').waitFor()
     if (screens.length === 2) await phone.getByRole('button', { name: 'Give', exact: true }).click()
     await takeScreen()
   }
