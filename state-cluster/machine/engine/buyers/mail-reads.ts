@@ -2,10 +2,10 @@
 import { count, id, list, message, optional, record } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import { closingToleranceMs } from '../../../../protocol/office/mail.ts'
-import { mayReceiveMail } from '../../../../protocol/office/mail-kinds.ts'
 import { keys } from '../../core/keys.ts'
 import { readLimit, readOfGroup } from '../../core/read.ts'
 import { mailHistoryCodec, toldCloseShape } from './mail-history.ts'
+import { takesMailedAlerts } from './takes-alerts.ts'
 
 const mailHistory = readOfGroup({
   code: 46,
@@ -33,7 +33,7 @@ const watchersToRemind = readOfGroup({
         if (found.length >= limit) return found
         const buyer = buyers.get(buyerId)
         if (
-          mayReceiveMail(buyer?.contact, 'CLOSING_SOON') &&
+          takesMailedAlerts(buyer?.contact) &&
           !buyer?.mailHistory?.closing?.includes(auctionId)
         )
           found.push({ auctionId, buyerId })

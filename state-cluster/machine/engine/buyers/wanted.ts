@@ -5,9 +5,9 @@
  */
 
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import { mayReceiveMail } from '../../../../protocol/office/mail-kinds.ts'
 import { wantsTexts } from '../../../../protocol/office/text-kinds.ts'
 import type { DomainState, OutboxKind } from '../../core/domain.ts'
+import { takesMailedAlerts } from './takes-alerts.ts'
 
 export function isWanted(
   state: DomainState,
@@ -18,6 +18,6 @@ export function isWanted(
   if (!owner.webhooksOnly || !state.outbox.isReplaceable(kind)) return true
   const buyer = state.buyers.get(recipient)
   // Only commands of the feature `people` give a buyer an address.
-  if (kind === 'OUTBID' && (mayReceiveMail(buyer?.contact, kind) || wantsTexts(buyer))) return true
+  if (kind === 'OUTBID' && (takesMailedAlerts(buyer?.contact) || wantsTexts(buyer))) return true
   return buyer?.endpoint !== undefined || buyer?.endpoints !== undefined
 }

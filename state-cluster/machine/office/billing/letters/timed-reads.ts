@@ -2,7 +2,7 @@
 
 import { count, flag, id, list, message, record } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
-import { mayReceiveMail } from '../../../../../protocol/office/mail-kinds.ts'
+import { takesMailedAlerts } from '../../../engine/buyers/takes-alerts.ts'
 import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import { findTraits } from '../../../../../protocol/sales/sale-kinds.ts'
 import { keys, listBookKeys, listWholeSaleKeys } from '../../../core/keys.ts'
@@ -65,7 +65,7 @@ const toldCloses = readOfGroup({
   run: ({ state }, { buyerIds, saleId }) =>
     buyerIds.flatMap((personId) => {
       const buyer = state.buyers.getPresent(personId)
-      if (!mayReceiveMail(buyer?.contact, 'CLOSING_SOON')) return []
+      if (!takesMailedAlerts(buyer?.contact)) return []
       const closes = buyer?.mailHistory?.closes?.filter((told) => lotOfId(told.auctionId)?.saleId === saleId)
       return [{ buyerId: personId, closes: closes ?? [] }]
     }),
