@@ -43,6 +43,7 @@ export {
   voidAsSeller,
 } from './office/billing/resale.ts'
 export { readPartnerNames } from './office/directory/contacts.ts'
+export { recordDelivery } from './office/mail/message-records.ts'
 export { readMailProgress } from './office/mail/progress.ts'
 export { openScaledCopies, openStore, type PictureStores } from './office/pictures/open-store.ts'
 export { fileNamed, matchesName, type PictureFile, type PictureStore } from './office/pictures/picture.ts'

@@ -10,6 +10,7 @@ export {
   addShares,
   findTaxBase,
   formatNumber,
+  messagesPerNote,
   namesKept,
   packedLotsLength,
   packLots,

@@ -87,6 +87,8 @@ export function createMailSource(cluster: Cluster, places: PicturePlaces): MailS
         ...(ofAddress && { ofAddress }),
       })
     },
+    noteFate: async (notice, fate, channel) =>
+      (await import('../../server/index.ts')).recordDelivery(cluster, notice, fate, channel === 'text'),
     async noteHistory(buyerId, { matches, ...history }) {
       if (matches) await cluster.propose(first(), { type: 'note_told', buyerId, ...matches })
       else await cluster.propose(first(), { type: 'note_mail', buyerId, ...history })

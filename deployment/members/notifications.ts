@@ -50,7 +50,7 @@ export class MemberNotifications {
   readonly #deliverer: Deliverer
   readonly #member: RunningMember
   readonly #settings: SharedSettings
-  readonly #quota: SharedQuota
+  readonly #quotas: Readonly<Record<'sent' | 'interests', SharedQuota>>
   #letters: SharedDeadLetters | undefined
   #attempts: string[] = []
 
@@ -58,14 +58,17 @@ export class MemberNotifications {
     const { logger, timing } = member.parts
     this.#member = member
     this.#settings = settings
-    this.#quota = new SharedQuota(member, timing.clock)
+    this.#quotas = {
+      sent: new SharedQuota(member, 'mail-sent', timing.clock),
+      interests: new SharedQuota(member, 'mail-sent-interests', timing.clock),
+    }
     this.#deliverer = new Deliverer(member, timing.clock, logger)
   }
 
   /** What the notifier needs before it starts. */
-  get forNotifier(): Pick<NotifierParts, 'peers' | 'sharedCount'> {
+  get forNotifier(): Pick<NotifierParts, 'peers' | 'sharedCounts'> {
     return {
-      sharedCount: this.#quota,
+      sharedCounts: this.#quotas,
       peers: {
         shareDeadLetter: async (line) => await this.#letters?.share(line),
         shareAttempt: (line) => {
@@ -100,7 +103,9 @@ export class MemberNotifications {
     await repeat('deliverer', electEveryMs, () =>
       this.#deliverer.elect((holder) => this.#settings.isBetterSenderThan(holder)),
     )
-    await repeat('mail quota', shareEveryMs, () => this.#quota.save())
+    await repeat('mail quota', shareEveryMs, async () => {
+      for (const quota of Object.values(this.#quotas)) await quota.save()
+    })
     await repeat('attempts', shareEveryMs, () => this.#copyAttempts())
     for (const mail of this.#createHealthMail(notifier, single))
       await repeat('health mail', checkHealthEveryMs, (signal) => mail.check(signal))

@@ -26,9 +26,9 @@ export class SharedQuota implements SharedCount {
   readonly #clock: Clock
   #unsaved: Periods | undefined
 
-  constructor(member: Pick<Member, 'name' | 'share'>, clock: Clock) {
+  constructor(member: Pick<Member, 'name' | 'share'>, partName: string, clock: Clock) {
     this.#name = member.name
-    this.#part = member.share('mail-sent', z.record(z.string(), periodsSchema))
+    this.#part = member.share(partName, z.record(z.string(), periodsSchema))
     this.#clock = clock
   }
 

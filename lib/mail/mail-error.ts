@@ -45,34 +45,43 @@ interface SmtpFailure {
 /** SMTP has no reply code for a sending limit, so these follow the wording of Gmail, SES, Microsoft 365 and common relays. */
 const limitWords =
   /\b5\.4\.5\b|throttl|rate.?limit|too many (login|messages|e?-?mails|connections)|(daily|hourly|sending|sender|relay|connections?|thread) (\w+ ){0,3}(quota|limit|rate)|max\w* e?-?mails per|Submission\S*Quota/i
-/** X.1.X and X.2.X are about the recipient's address and mailbox, except when Microsoft 365 refuses a submission. */
+/** Microsoft 365's daily limit on recipients. */
+const limitStatus = /^\d+[ -]5\.1\.90\b/
+/** Any other X.1.X and X.2.X is about the recipient's address and mailbox, except when Microsoft 365 refuses a submission. */
 const aboutRecipient = /^\d+[ -][45]\.[12]\.\d+ (?!.*Submission)/
 
-/** The codes of RFC 3463 and RFC 7505 for an address that is unknown, malformed, moved or disabled. */
-const addressStatuses = ['1.1', '1.2', '1.3', '1.6', '1.10', '2.1']
-/** A reply without a code must say so in words. */
-const addressWords =
-  /(unknown|invalid|no such) (user|recipient|mailbox|address)|(user|recipient|mailbox|address|account)( is)? (unknown|unavailable|disabled|not found|does not exist)|recipient address rejected$/i
-/** Servers use the same codes and words for the sender's address, and Gmail for a mailbox that is too busy. */
+/**
+ * The codes of RFC 3463 and RFC 7505 for a mailbox that does not exist: it is unknown, malformed or moved, or its domain takes
+ * no mail. 5.1.2 is left out, because servers also refuse to relay with it.
+ */
+const addressStatuses = ['1.1', '1.3', '1.6', '1.10']
+/** Some providers, such as GMX, report a passing problem with a permanent code. */
+const retryWords = /\b(re)?try (it )?(again )?later\b|\btry again (in|after) /i
+/** Servers use the same codes for the sender's address, and for a client that sends too fast. */
 const otherCauses = /sender|client host|\brate\b|too quickly/i
+
+const isPermanent = (responseCode: number, reply: string): boolean =>
+  responseCode >= 500 && !retryWords.test(reply)
 
 function findProblem(
   { code, command, responseCode }: SmtpFailure,
   reply: string,
 ): AccountProblem | undefined {
-  if (responseCode === 421) return 'limit'
+  if (responseCode === 421 || limitStatus.test(reply)) return 'limit'
   if (responseCode !== undefined && limitWords.test(reply) && !aboutRecipient.test(reply)) return 'limit'
   if (code === 'EAUTH' || responseCode === 530) return 'login'
   // A server may also refuse one message's size or character set at this command.
   const isAboutMessage = responseCode === 552 || responseCode === 555 || /\b5\.(3\.4|6\.\d)\b/.test(reply)
-  return command === 'MAIL FROM' && (responseCode ?? 0) >= 500 && !isAboutMessage ? 'sender' : undefined
+  return command === 'MAIL FROM' && isPermanent(responseCode ?? 0, reply) && !isAboutMessage
+    ? 'sender'
+    : undefined
 }
 
-/** A server also reports faults of this client at the recipient. A wrong yes stops a bidder's mail, so an unclear reply is a no. */
+/** A server also reports faults of this client at the recipient. Words can excuse an address, but only a code blames it. */
 function blamesAddress({ command }: SmtpFailure, reply: string): boolean {
   if (command !== 'RCPT TO' || otherCauses.test(reply)) return false
   const status = /^\d+[ -]5\.(\d+\.\d+)\b/.exec(reply)?.[1]
-  return status === undefined ? addressWords.test(reply) : addressStatuses.includes(status)
+  return status !== undefined && addressStatuses.includes(status)
 }
 
 const problemWords: Readonly<Record<AccountProblem, string>> = {
@@ -98,7 +107,7 @@ export function explainFailure(error: unknown, to: string, password = ''): MailE
     return new MailError(`${problemWords[problem]}: ${detail}`, true, responseCode, problem)
   if (typeof responseCode !== 'number')
     return new MailError(`Could not connect to the mail server: ${detail}`, true)
-  if (responseCode < 500)
+  if (!isPermanent(responseCode, withoutAddresses))
     return new MailError(`The mail server asked to try again later: ${detail}`, true, responseCode)
 
   const refusal = `The mail server refused the message: ${detail}`

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, it } from 'vitest'
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import { type MailServer, startMailServer } from '../../tests/support/mail-server.ts'
 import { removeFolder, temporaryFolder, until } from '../../tests/support/processes.ts'
 import { type Clock, systemClock } from '../runtime/clock.ts'
@@ -80,7 +80,7 @@ it.each([
     .send(plain)
     .catch((error) => error)
   expect(error).toMatchObject({ status, retryable })
-  expect(error.message).toContain(`${status} [address] Recipient address rejected`)
+  expect(error.message).toContain('.1.1 [address] Recipient address rejected')
 })
 
 it('treats a silent or absent server as a temporary failure', async () => {
@@ -130,6 +130,27 @@ it('uses a new server immediately, while a message hangs at the previous one', a
   mailer.changeServer({ smtpUrl: `${server.url}?maxConnections=1`, mailFrom: mailer.from } as MailConfig)
   await enqueue(mailer, 'notice')
   expect(subjects()).toEqual(['notice'])
+})
+
+it('tries a new connection when a used one is silent for 25 s before it has the message', async () => {
+  const mailer = connect({ timeoutMs: 60_000 })
+  await enqueue(mailer, 'notice', 3)
+  const isSilent = new Promise<void>((resolve) => {
+    server.reply = () => {
+      server.reply = () => 250
+      resolve()
+      return new Promise(() => {})
+    }
+  })
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+  onTestFinished(() => void vi.useRealTimers())
+
+  const code = mailer.send(plain)
+  await isSilent
+  vi.advanceTimersByTime(25_000)
+  vi.useRealTimers()
+  await code
+  expect([subjects().length, server.logins.length]).toEqual([4, 4])
 })
 
 it('never prints the password', () => {
@@ -204,13 +225,38 @@ it('MATCH4 sends notices of matching auctions last, and only within a fifth of t
   await first
   expect(subjects()).toEqual(['interest', 'notice', 'notice', 'interest'])
 
+  // Other mail does not use up the fifth.
+  await enqueue(mailer, 'interest', 2)
   const late = enqueue(mailer, 'interest')
   await enqueue(mailer, 'notice', 2)
-  expect([server.messages.length, mailer.queue.countWaiting()]).toEqual([6, 1])
+  expect([server.messages.length, mailer.queue.countWaiting()]).toEqual([8, 1])
 
   pass(86_700_000)
   await late
   expect(subjects().at(-1)).toBe('interest')
+})
+
+it('MATCH4 remembers the used fifth after a restart', async () => {
+  const first = connect({ mailDailyQuota: 10 })
+  await enqueue(first, 'interest', 2)
+  await first.close()
+  const { queue } = connect({ mailDailyQuota: 10 })
+  expect([queue.explainDelay('interest'), queue.explainDelay('notice')]).toEqual([
+    expect.any(String),
+    undefined,
+  ])
+})
+
+it.each([
+  [
+    'RCPT TO',
+    '550-Requested action not taken: mailbox unavailable\n550 Failure sending mail. Try again later',
+  ],
+  ['RCPT TO', '550 5.1.1 Lookup failed, please try later'],
+  ['MAIL FROM', '550 Busy, try again in a few minutes'],
+])('after %s, the reply "%s" is retried, and pauses nothing', (command, response) => {
+  const failure = explainFailure({ command, response, responseCode: 550 }, 'ann@example.org')
+  expect(failure).toMatchObject({ retryable: true, problem: undefined })
 })
 
 it('spaces messages by rateLimit', async () => {
@@ -226,6 +272,7 @@ it.each([
   ['DATA', '454 Throttling failure: Daily message quota exceeded', 'limit'],
   ['DATA', '432 4.3.2 Concurrent connections limit exceeded', 'limit'],
   ['DATA', '554 5.2.0 STOREDRV.Submission.Exception:SubmissionQuotaExceededException', 'limit'],
+  ['DATA', "550 5.1.90 Your message can't be sent", 'limit'],
   ['AUTH PLAIN', '535 5.7.8 Username and Password not accepted', 'login'],
   ['MAIL FROM', '530 5.7.0 Authentication required', 'login'],
   ['MAIL FROM', '553 5.7.1 Sender address rejected', 'sender'],
@@ -240,12 +287,14 @@ it.each([
 
 it.each([
   ['RCPT TO', '550 5.1.1 <ann@example.org>: User unknown in relay recipient table', true],
-  ['RCPT TO', '550-5.2.1 The email account that you tried to reach is inactive', true],
-  ['RCPT TO', '550 No such user here', true],
+  ['RCPT TO', '550-5.2.1 The email account that you tried to reach is inactive', false],
+  ['RCPT TO', '550 No such user here', false],
+  ['RCPT TO', '550 5.1.2 Relaying is not allowed', false],
+  ['RCPT TO', '550-5.1.1 Please try double-checking the address', true],
   ['RCPT TO', '450 4.1.1 <ann@example.org>: Unverified address', false],
   ['RCPT TO', '554 5.7.1 <ann@example.org>: Relay access denied', false],
   ['RCPT TO', '550 Relay not permitted', false],
-  ['RCPT TO', '550 Requested action not taken: mailbox unavailable', true],
+  ['RCPT TO', '550 Requested action not taken: mailbox unavailable', false],
   ['RCPT TO', "553 sorry, that domain isn't in my list of allowed rcpthosts (#5.7.1)", false],
   ['RCPT TO', '550 Access denied - Invalid HELO name (See RFC2821 4.1.1.1)', false],
   ['RCPT TO', '550 Administrative prohibition', false],
@@ -267,13 +316,13 @@ it.each([
   ['http://[::1]/u', undefined],
   ['http://localhost/u', undefined],
 ])(
-  "NOTICE7 with the link %s, a list is named after the site's domain, or else the sender's",
+  "NOTICE7 with the link %s, a list is named after the site's domain, and never the sender's",
   async (unsubscribeUrl, site) => {
     const mailer = connect()
     await mailer.send({ ...plain, list: 'interests', unsubscribeUrl })
     const { headerLines } = (await server.next(plain.to)).parsed
     expect(headerLines.find(({ key }) => key === 'list-id')?.line).toMatch(
-      `: Matching auctions <interests.${site ?? mailer.from.split('@')[1]}>`,
+      new RegExp(`<interests\\.${site ?? '[\\da-f]{32}\\.localhost'}>$`),
     )
   },
 )

@@ -2,6 +2,7 @@
  * Sends e-mail over a few SMTP connections that stay open, because providers limit logins. Each call makes one attempt,
  * and its caller decides whether to retry from the `MailError`. A process has one mailer, so that its limits hold for all mail.
  */
+import { hash } from 'node:crypto'
 import { setMaxListeners } from 'node:events'
 import { isIP } from 'node:net'
 import { join } from 'node:path'
@@ -9,12 +10,13 @@ import { domainToASCII } from 'node:url'
 import type { Clock } from '../runtime/clock.ts'
 import type { Drill } from '../runtime/drill.ts'
 import type { Logger } from '../runtime/logger.ts'
+import { ConnectionPool } from './connection-pool.ts'
 import { layOutMail, logoContentId, type MailContent, type MailLook, toOneLine } from './layout.ts'
 import { blameInheritedAccount, explainFailure, MailError, UnconfirmedMailError } from './mail-error.ts'
 import { MailPace } from './pace.ts'
 import { type MailRefusals, RefusalRecord } from './refusal-record.ts'
 import { type MailPriority, SendQueue } from './send-queue.ts'
-import { SentCount, type SharedCount } from './sent-count.ts'
+import { SentCount, type SharedCounts } from './sent-count.ts'
 import { type MailConfig, parseSender } from './settings.ts'
 import { parseSmtpUrl } from './smtp-url.ts'
 import { reportHandOver, smtpTimeouts, Transmission } from './transmission.ts'
@@ -84,7 +86,7 @@ interface MailerParts {
   readonly logger: Logger
   /** Holds the count for the daily quota. */
   readonly dataFolder: string
-  readonly sharedCount?: SharedCount | undefined
+  readonly sharedCounts?: SharedCounts | undefined
   /** Limits each message's whole exchange. Default: the deadlines of RFC 5321. */
   readonly timeoutMs?: number
   /** If it rejects, the message is sent without logo and colour. */
@@ -122,7 +124,7 @@ function openAccount(config: MailConfig, clock: Clock) {
   const transport = import('nodemailer').then(({ createTransport }) => {
     const open = (maxMessages: number) =>
       createTransport({ ...settings, maxMessages }).use('stream', reportHandOver)
-    const usual = open(server.maxMessages)
+    const usual = new ConnectionPool(() => open(server.maxMessages))
     // An extra connection closes after its message, so that the account is back within its limit.
     const extra = open(1)
     function close(): void {
@@ -142,20 +144,27 @@ function openAccount(config: MailConfig, clock: Clock) {
   }
 }
 
+function openCounts(parts: MailerParts): Record<keyof SharedCounts, SentCount> {
+  const { dataFolder, sharedCounts } = parts
+  return {
+    sent: new SentCount(join(dataFolder, 'mail-sent.json'), parts, sharedCounts?.sent),
+    interests: new SentCount(join(dataFolder, 'mail-sent-interests.json'), parts, sharedCounts?.interests),
+  }
+}
+
 /** Returns undefined if no mail server is configured. */
 export function createMailer(config: MailConfig, parts: MailerParts): Mailer | undefined {
   const first = openAccount(config, parts.clock)
   if (first === undefined) return undefined
-  const { dataFolder, timeoutMs } = parts
   let account = first
-  let sent: SentCount | undefined
+  let counts: ReturnType<typeof openCounts> | undefined
   let unreachable: string | undefined
   let pace = new MailPace()
   function readLimits(limit: number | undefined) {
     const limits = { connections: account.server.maxConnections, intervalMs: account.intervalMs }
     if (limit === undefined) return { ...limits, quota: undefined }
-    sent ??= new SentCount(join(dataFolder, 'mail-sent.json'), parts)
-    return { ...limits, quota: { limit, sent } }
+    counts ??= openCounts(parts)
+    return { ...limits, quota: { limit, ...counts } }
   }
   const queue = new SendQueue({ ...parts, ...readLimits(config.mailDailyQuota) })
   const closing = new AbortController()
@@ -166,7 +175,7 @@ export function createMailer(config: MailConfig, parts: MailerParts): Mailer | u
     const { signal } = attempt
     const { isInherited, record, sender, server, transport } = account
     const look = await parts.readLook?.().catch(() => undefined)
-    const transmission = new Transmission(attempt, timeoutMs)
+    const transmission = new Transmission(attempt, parts.timeoutMs)
     const endTiming = pace.begin()
     try {
       const message = { ...compose(mail, sender, look), signal, onHandOver: transmission.onHandOver }
@@ -240,18 +249,21 @@ export function createMailer(config: MailConfig, parts: MailerParts): Mailer | u
     async close() {
       closing.abort()
       await account.transport.then((transport) => transport.close())
-      await sent?.flush()
+      await Promise.all([counts?.sent.flush(), counts?.interests.flush()])
     },
   }
 }
 
 type Sender = NonNullable<ReturnType<typeof parseSender>>
 
-/** RFC 2919. The site's name comes first, because many senders share a domain such as gmail.com. */
+/**
+ * RFC 2919. The sender's domain may be a provider's, such as gmail.com, so only the site's will do. A site without one uses the
+ * RFC's namespace `localhost`, where a hash of the sender keeps its lists apart from other sites'.
+ */
 function formatListId(list: NonNullable<Mail['list']>, unsubscribeUrl: string, sender: Sender): string {
   const { hostname } = new URL(unsubscribeUrl)
   const isDomain = hostname.includes('.') && isIP(hostname) === 0
-  const domain = isDomain ? hostname : domainToASCII(sender.address.split('@')[1] ?? '') || 'localhost'
+  const domain = isDomain ? hostname : `${hash('sha256', sender.address).slice(0, 32)}.localhost`
   return `${listDescriptions[list]} <${list}.${domain}>`
 }
 

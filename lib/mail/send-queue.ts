@@ -17,7 +17,9 @@ const priorities = ['test', 'code', 'billing', 'notice', 'interest'] as const
 export type MailPriority = (typeof priorities)[number]
 
 /** A priority waits once this share of the daily quota is used, which keeps the rest for those before it. */
-const quotaShares = { test: Number.POSITIVE_INFINITY, code: 1, billing: 0.9, notice: 0.6, interest: 0.2 }
+const quotaShares = { test: Number.POSITIVE_INFINITY, code: 1, billing: 0.9, notice: 0.6, interest: 0.6 }
+/** Notices of matching auctions also wait once they alone have used this share. */
+const interestsShare = 0.2
 const firstPauseMs = 5_000
 /** Someone is waiting for a code, so it probes sooner. */
 const longestPauseMs = { test: 0, code: 30_000, billing: 600_000, notice: 600_000, interest: 600_000 }
@@ -54,6 +56,7 @@ type Outcome = 'sent' | 'skipped' | MailError
 interface Turn {
   /** On the monotonic clock. */
   readonly startedMs: number
+  readonly priority: MailPriority
   /** The usual connections are all taken. */
   readonly isExtra: boolean
   /** Frees the connection. */
@@ -63,7 +66,9 @@ interface Turn {
 interface SendQueueParts {
   readonly connections: number
   readonly intervalMs: number
-  readonly quota: { readonly limit: number; readonly sent: SentCount } | undefined
+  readonly quota:
+    | { readonly limit: number; readonly sent: SentCount; readonly interests: SentCount }
+    | undefined
   readonly clock: Clock
   readonly logger: Logger
 }
@@ -135,7 +140,7 @@ export class SendQueue {
       }
       const start = (connection?: 'usual' | 'extra'): void => {
         signal.removeEventListener('abort', leave)
-        resolve(connection && this.#beginTurn(connection === 'extra'))
+        resolve(connection && this.#beginTurn(priority, connection === 'extra'))
       }
       signal.addEventListener('abort', leave, { once: true })
       this.#waiting[priority].add(start)
@@ -163,13 +168,15 @@ export class SendQueue {
     this.#startNext()
   }
 
-  #beginTurn(isExtra: boolean): Turn {
+  #beginTurn(priority: MailPriority, isExtra: boolean): Turn {
     const pause = this.#pause
     const turn: Turn = {
       startedMs: this.#parts.clock.monotonicMs(),
+      priority,
       isExtra,
       release: (outcome) => {
         this.#inFlight.delete(turn)
+        if (outcome === 'sent' || outcome instanceof UnconfirmedMailError) this.#countSent(priority)
         this.#release(outcome, pause)
       },
     }
@@ -177,14 +184,18 @@ export class SendQueue {
     return turn
   }
 
+  #countSent(priority: MailPriority): void {
+    const { quota } = this.#parts
+    quota?.sent.add()
+    if (priority === 'interest') quota?.interests.add()
+  }
+
   /** `pause` is the one under which the message started. A message that started before a pause says nothing new about it. */
   #release(outcome: Outcome, pause: Pause | undefined): void {
-    const { clock, intervalMs, logger, quota } = this.#parts
+    const { clock, intervalMs, logger } = this.#parts
     const isCurrent = pause?.refusedMs === this.#pause?.refusedMs
     if (outcome === 'skipped') this.#nextStartMs -= intervalMs
-    else if (outcome instanceof UnconfirmedMailError) quota?.sent.add()
     else if (outcome === 'sent') {
-      quota?.sent.add()
       if (isCurrent && pause !== undefined) {
         this.#pause = undefined
         logger.info('mail_resumed', { waiting: this.countWaiting() })
@@ -267,6 +278,10 @@ export class SendQueue {
   #countAllowed(priority: MailPriority): number {
     const { quota } = this.#parts
     if (quota === undefined) return Number.POSITIVE_INFINITY
-    return Math.ceil(quota.limit * quotaShares[priority]) - quota.sent.total - this.#inFlight.size
+    const allowed = Math.ceil(quota.limit * quotaShares[priority]) - quota.sent.total - this.#inFlight.size
+    if (priority !== 'interest') return allowed
+
+    const inFlight = [...this.#inFlight].filter((turn) => turn.priority === priority).length
+    return Math.min(allowed, Math.ceil(quota.limit * interestsShare) - quota.interests.total - inFlight)
   }
 }

@@ -18,6 +18,9 @@ export interface SharedCount {
   noteOwn(periods: Periods): void
 }
 
+/** `interests` counts the notices of matching auctions, which are also in `sent`. */
+export type SharedCounts = Readonly<Record<'sent' | 'interests', SharedCount>>
+
 /** A period far in the future was counted while the clock was wrong. */
 export const keepRecent = (periods: Periods, nowMs: number): Periods =>
   periods.filter(([endMs]) => Math.abs(nowMs - endMs) < dayMs)
@@ -25,7 +28,6 @@ export const keepRecent = (periods: Periods, nowMs: number): Periods =>
 interface CountParts {
   readonly clock: Clock
   readonly logger: Logger
-  readonly sharedCount?: SharedCount | undefined
 }
 
 export class SentCount {
@@ -37,7 +39,7 @@ export class SentCount {
   #saved: Promise<void> = Promise.resolve()
   #isSaveDue = false
 
-  constructor(path: string, { clock, logger, sharedCount }: CountParts) {
+  constructor(path: string, { clock, logger }: CountParts, sharedCount: SharedCount | undefined) {
     this.#path = path
     this.#clock = clock
     this.#logger = logger

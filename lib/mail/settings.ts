@@ -25,7 +25,7 @@ export const mailSettings = {
   },
   mailDailyQuota: {
     is: integer(1, 100_000_000).optional(),
-    doc: 'Messages that this process may send in 24 hours. Notices of matching auctions wait once 20% are used, invitations and other notices at 60%, and invoices at 90%, which keeps the rest for sign-in codes. Default: no limit',
+    doc: 'Messages that this process may send in 24 hours. Invitations and notices wait once 60% are used, and invoices at 90%, which keeps the rest for sign-in codes. Notices of matching auctions get at most 20%. Default: no limit',
   },
 } as const
 

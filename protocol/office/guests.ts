@@ -41,7 +41,7 @@ const personBody = z.strictObject({
     .literal(true)
     .exactOptional()
     .describe(
-      'The mail server refused the address itself, so e-mail that unsubscribing would stop is not sent, except invitations',
+      'The mail server refused the address itself, so it gets no news by e-mail. Invitations, bills, corrections and alerts about its owner’s bids are still tried',
     ),
   blocked: z.boolean().describe('Blocked from all sales, or from the requested sale'),
 })

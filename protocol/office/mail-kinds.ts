@@ -1,128 +1,441 @@
-/** The kinds of e-mail, and who may receive each. The state machine imports this file, so it has no schemas. */
+/**
+ * How each kind of message to a person is treated. message-obstacles.ts decides from this table, and
+ * docs/reference/messages.md is generated from it. The state machine does not import it, so a row is free to change.
+ *
+ * Source: docs/internals/spec.md NOTICE8.
+ */
 
-/** The kinds that follow from one event in a book. */
-const letterMailKinds = [
-  'RECEIPT',
-  'REMINDER',
-  'THANKS',
-  'DONOR_THANKS',
-  'ANNOUNCEMENT',
-  'SECTION_WON',
-] as const
+/** `after_interruption`: only if an interruption has moved the close. `instead_of_mail`: only if e-mail does not arrive. */
+type ChannelUse = 'always' | 'never' | 'after_interruption' | 'instead_of_mail'
 
-export const isLetterMail = (kind: MailKind): boolean => letterMailKinds.some((one) => one === kind)
+/** A quarter of the daily limit, 30 messages to one person, and three of one kind about one thing. */
+export type SellerLimit = 'day' | 'person' | 'repeats'
 
-/** The kinds whose text is written from a sale's books. */
-export const billingMailKinds = ['INVOICE', 'OFFER', 'STATEMENT', ...letterMailKinds] as const
+export interface MessageRule {
+  /** Chooses the code that writes it. A `document` comes from a sale's books, and a `letter` from one event there. */
+  readonly topic: 'document' | 'letter' | 'standing' | 'link' | 'call' | 'other'
+  /** It needs a bid, a watch or a payment of its reader. */
+  readonly followsOwnAct: boolean
+  /** What an earlier message said that is no longer true. `standing` is the reader's position on a lot. */
+  readonly corrects: 'nothing' | 'standing' | 'date' | 'details'
+  /** A blocked bidder gets no message that `always` does. With `unless_correcting`, its writer leaves them only the correction. */
+  readonly invitesBid: 'always' | 'unless_correcting' | 'never'
+  /** The limits of an independent seller's share against which it counts. */
+  readonly sellerLimits: readonly SellerLimit[]
+  /** `any` includes an unconfirmed or refused address. `its_own` is an address that comes with the message. */
+  readonly address: 'confirmed' | 'any' | 'its_own'
+  /** It is mailed only to somebody who was invited or uses their account, because nobody else has heard anything. */
+  readonly needsContact: boolean
+  /** The channels besides e-mail, which carries every kind. */
+  readonly text: ChannelUse
+  readonly push: ChannelUse
+  /** Its place in the order of sending, and its part of the daily quota. */
+  readonly priority: 'billing' | 'notice' | 'interest'
+  /** The list that its reader can stop. */
+  readonly list: 'notices' | 'interests' | 'none'
+  /**
+   * A reader's e-mails in one queue leave in order, so a kind that can wait long must not share one with an urgent kind.
+   * `outbid` is limited to one message a minute, and drops further notices when it is far behind.
+   */
+  readonly queue: 'mail' | 'billing' | 'outbid' | 'matches' | 'warning'
+  /** The person's page lists it, with its fate. */
+  readonly isRecorded: boolean
+}
 
-export const mailKinds = [
-  'INVITATION',
-  'PADDLE_APPROVED',
-  'OUTBID',
-  'CLOSING_SOON',
-  'SALE_STARTED',
-  'LOT_COMING_UP',
-  'NEW_MATCHES',
-  'WON_AUCTION',
-  'WIN_UNDONE',
-  'WIN_REPRICED',
-  'BIDS_REMOVED',
-  'LOT_CORRECTED',
-  'CONDITIONS_CORRECTED',
-  'LOT_WITHDRAWN',
-  'LOT_REOPENED',
-  'STANDING_CHANGED',
-  'SALE_RESCHEDULED',
-  'COLLECTION_CHANGED',
-  'PADDLE_SHARED',
-  'PADDLE_UNSHARED',
-  'PADDLE_SWAPPED',
-  'ACCOUNT_WARNING',
-  ...billingMailKinds,
-] as const
+/** The reader chooses these lots, so their reminders must not crowd out the invoice that follows. */
+const callNotice: MessageRule = {
+  topic: 'call',
+  followsOwnAct: true,
+  corrects: 'nothing',
+  invitesBid: 'always',
+  sellerLimits: ['day', 'repeats'],
+  address: 'confirmed',
+  needsContact: false,
+  text: 'never',
+  push: 'always',
+  priority: 'notice',
+  list: 'notices',
+  queue: 'mail',
+  isRecorded: false,
+}
 
-export type MailKind = (typeof mailKinds)[number]
+/** The reader's position on a lot has changed without a bid. */
+const standingNotice: MessageRule = {
+  topic: 'standing',
+  followsOwnAct: false,
+  corrects: 'standing',
+  invitesBid: 'never',
+  sellerLimits: ['day', 'person'],
+  address: 'confirmed',
+  needsContact: false,
+  text: 'always',
+  push: 'always',
+  priority: 'notice',
+  list: 'notices',
+  queue: 'mail',
+  isRecorded: false,
+}
 
-/** News that somebody else's bids and charges may now be on the reader's bill, or have left it. */
-export const isLinkMail = (kind: MailKind): boolean =>
-  kind === 'PADDLE_SHARED' || kind === 'PADDLE_UNSHARED' || kind === 'PADDLE_SWAPPED'
+/** Staff have corrected something on which the reader has relied. */
+const detailsNotice: MessageRule = {
+  topic: 'other',
+  followsOwnAct: false,
+  corrects: 'details',
+  invitesBid: 'never',
+  sellerLimits: ['day', 'person'],
+  address: 'confirmed',
+  needsContact: false,
+  text: 'never',
+  push: 'never',
+  priority: 'notice',
+  list: 'notices',
+  queue: 'mail',
+  isRecorded: false,
+}
+
+/** Somebody else's bids and charges may now be on the reader's bill, or have left it. */
+const linkNotice: MessageRule = {
+  topic: 'link',
+  followsOwnAct: false,
+  corrects: 'standing',
+  invitesBid: 'never',
+  sellerLimits: ['day', 'person'],
+  address: 'confirmed',
+  needsContact: true,
+  text: 'always',
+  push: 'always',
+  priority: 'billing',
+  list: 'none',
+  queue: 'billing',
+  isRecorded: false,
+}
+
+const rules = {
+  INVITATION: {
+    topic: 'other',
+    followsOwnAct: false,
+    corrects: 'nothing',
+    invitesBid: 'always',
+    sellerLimits: ['day', 'person', 'repeats'],
+    address: 'any',
+    needsContact: false,
+    text: 'always',
+    push: 'never',
+    priority: 'notice',
+    list: 'notices',
+    queue: 'mail',
+    isRecorded: true,
+  },
+  PADDLE_APPROVED: {
+    topic: 'other',
+    followsOwnAct: false,
+    corrects: 'nothing',
+    invitesBid: 'always',
+    sellerLimits: ['day', 'person', 'repeats'],
+    address: 'confirmed',
+    needsContact: false,
+    text: 'never',
+    push: 'never',
+    priority: 'notice',
+    list: 'notices',
+    queue: 'mail',
+    isRecorded: false,
+  },
+  OUTBID: {
+    topic: 'other',
+    followsOwnAct: true,
+    corrects: 'nothing',
+    invitesBid: 'unless_correcting',
+    sellerLimits: ['day'],
+    address: 'confirmed',
+    needsContact: false,
+    text: 'always',
+    push: 'always',
+    priority: 'notice',
+    list: 'notices',
+    queue: 'outbid',
+    isRecorded: false,
+  },
+  CLOSING_SOON: {
+    topic: 'other',
+    followsOwnAct: true,
+    corrects: 'nothing',
+    invitesBid: 'unless_correcting',
+    sellerLimits: ['day'],
+    address: 'confirmed',
+    needsContact: false,
+    text: 'never',
+    push: 'never',
+    priority: 'notice',
+    list: 'notices',
+    queue: 'mail',
+    isRecorded: false,
+  },
+  SALE_STARTED: callNotice,
+  LOT_COMING_UP: callNotice,
+  NEW_MATCHES: {
+    topic: 'other',
+    followsOwnAct: false,
+    corrects: 'nothing',
+    invitesBid: 'unless_correcting',
+    sellerLimits: [],
+    address: 'confirmed',
+    needsContact: false,
+    text: 'never',
+    push: 'always',
+    priority: 'interest',
+    list: 'interests',
+    queue: 'matches',
+    isRecorded: false,
+  },
+  MATCHES_CORRECTED: {
+    topic: 'other',
+    followsOwnAct: false,
+    corrects: 'date',
+    invitesBid: 'unless_correcting',
+    sellerLimits: [],
+    address: 'confirmed',
+    needsContact: false,
+    text: 'never',
+    push: 'always',
+    priority: 'notice',
+    list: 'interests',
+    queue: 'mail',
+    isRecorded: false,
+  },
+  WON_AUCTION: {
+    topic: 'other',
+    followsOwnAct: true,
+    corrects: 'nothing',
+    invitesBid: 'never',
+    sellerLimits: ['day'],
+    address: 'confirmed',
+    needsContact: false,
+    text: 'always',
+    push: 'always',
+    priority: 'notice',
+    list: 'notices',
+    queue: 'mail',
+    isRecorded: false,
+  },
+  WIN_UNDONE: standingNotice,
+  WIN_REPRICED: { ...standingNotice, topic: 'other' },
+  BIDS_REMOVED: standingNotice,
+  LOT_CORRECTED: { ...detailsNotice, invitesBid: 'unless_correcting' },
+  CONDITIONS_CORRECTED: detailsNotice,
+  LOT_WITHDRAWN: standingNotice,
+  LOT_REOPENED: { ...standingNotice, invitesBid: 'unless_correcting' },
+  STANDING_CHANGED: standingNotice,
+  SALE_RESCHEDULED: {
+    topic: 'other',
+    followsOwnAct: false,
+    corrects: 'date',
+    invitesBid: 'never',
+    sellerLimits: ['day', 'person'],
+    address: 'confirmed',
+    needsContact: true,
+    text: 'after_interruption',
+    push: 'after_interruption',
+    priority: 'notice',
+    list: 'notices',
+    queue: 'mail',
+    isRecorded: false,
+  },
+  COLLECTION_CHANGED: { ...detailsNotice, text: 'always' },
+  PADDLE_SHARED: linkNotice,
+  PADDLE_UNSHARED: linkNotice,
+  PADDLE_SWAPPED: linkNotice,
+  ACCOUNT_WARNING: {
+    topic: 'other',
+    followsOwnAct: false,
+    corrects: 'nothing',
+    invitesBid: 'never',
+    sellerLimits: [],
+    address: 'its_own',
+    needsContact: false,
+    text: 'never',
+    push: 'never',
+    priority: 'billing',
+    list: 'none',
+    queue: 'warning',
+    isRecorded: false,
+  },
+  INVOICE: {
+    topic: 'document',
+    followsOwnAct: false,
+    corrects: 'nothing',
+    invitesBid: 'never',
+    sellerLimits: ['day', 'person', 'repeats'],
+    address: 'confirmed',
+    needsContact: false,
+    text: 'instead_of_mail',
+    push: 'never',
+    priority: 'billing',
+    list: 'none',
+    queue: 'billing',
+    isRecorded: true,
+  },
+  OFFER: {
+    topic: 'document',
+    followsOwnAct: false,
+    corrects: 'nothing',
+    invitesBid: 'unless_correcting',
+    sellerLimits: ['day', 'person', 'repeats'],
+    address: 'confirmed',
+    needsContact: false,
+    text: 'never',
+    push: 'never',
+    priority: 'notice',
+    list: 'notices',
+    queue: 'mail',
+    isRecorded: false,
+  },
+  STATEMENT: {
+    topic: 'document',
+    followsOwnAct: false,
+    corrects: 'nothing',
+    invitesBid: 'never',
+    sellerLimits: ['day', 'person', 'repeats'],
+    address: 'confirmed',
+    needsContact: false,
+    text: 'never',
+    push: 'never',
+    priority: 'billing',
+    list: 'none',
+    queue: 'billing',
+    isRecorded: true,
+  },
+  RECEIPT: {
+    topic: 'letter',
+    followsOwnAct: true,
+    corrects: 'nothing',
+    invitesBid: 'never',
+    sellerLimits: ['day'],
+    address: 'any',
+    needsContact: false,
+    text: 'never',
+    push: 'never',
+    priority: 'billing',
+    list: 'none',
+    queue: 'billing',
+    isRecorded: true,
+  },
+  REMINDER: {
+    topic: 'letter',
+    followsOwnAct: false,
+    corrects: 'nothing',
+    invitesBid: 'never',
+    sellerLimits: ['day', 'person', 'repeats'],
+    address: 'confirmed',
+    needsContact: false,
+    text: 'never',
+    push: 'never',
+    priority: 'billing',
+    list: 'none',
+    queue: 'billing',
+    isRecorded: true,
+  },
+  THANKS: {
+    topic: 'letter',
+    followsOwnAct: false,
+    corrects: 'nothing',
+    invitesBid: 'never',
+    sellerLimits: ['day', 'person', 'repeats'],
+    address: 'confirmed',
+    needsContact: false,
+    text: 'never',
+    push: 'never',
+    priority: 'notice',
+    list: 'notices',
+    queue: 'mail',
+    isRecorded: true,
+  },
+  DONOR_THANKS: {
+    topic: 'letter',
+    followsOwnAct: false,
+    corrects: 'nothing',
+    invitesBid: 'never',
+    sellerLimits: ['day', 'person', 'repeats'],
+    address: 'its_own',
+    needsContact: false,
+    text: 'never',
+    push: 'never',
+    priority: 'notice',
+    list: 'notices',
+    queue: 'mail',
+    isRecorded: false,
+  },
+  ANNOUNCEMENT: {
+    topic: 'letter',
+    followsOwnAct: false,
+    corrects: 'nothing',
+    invitesBid: 'always',
+    sellerLimits: ['day', 'person', 'repeats'],
+    address: 'confirmed',
+    needsContact: false,
+    text: 'never',
+    push: 'never',
+    priority: 'notice',
+    list: 'notices',
+    queue: 'mail',
+    isRecorded: false,
+  },
+  SECTION_WON: {
+    topic: 'letter',
+    followsOwnAct: true,
+    corrects: 'nothing',
+    invitesBid: 'never',
+    sellerLimits: ['day'],
+    address: 'confirmed',
+    needsContact: false,
+    text: 'always',
+    push: 'always',
+    priority: 'notice',
+    list: 'notices',
+    queue: 'mail',
+    isRecorded: false,
+  },
+} satisfies Record<string, MessageRule>
+
+export type MailKind = keyof typeof rules
+
+export const messageRules: Readonly<Record<MailKind, MessageRule>> = rules
+export const mailKinds = Object.keys(rules) as MailKind[]
+
+export const isMailKind = (kind: string): kind is MailKind => Object.hasOwn(rules, kind)
+
+export const isCorrection = (kind: MailKind): boolean => messageRules[kind].corrects !== 'nothing'
+
+export const isLinkMail = (kind: MailKind): boolean => messageRules[kind].topic === 'link'
 
 /** The reminders of a live sale, whose lots have no closing time. */
-export const isCallNotice = (kind: MailKind): kind is 'SALE_STARTED' | 'LOT_COMING_UP' =>
-  kind === 'SALE_STARTED' || kind === 'LOT_COMING_UP'
+export const isCallNotice = (kind: MailKind): boolean => messageRules[kind].topic === 'call'
 
-const correctingKinds: readonly MailKind[] = [
-  'WIN_UNDONE',
-  'WIN_REPRICED',
-  'BIDS_REMOVED',
-  'LOT_WITHDRAWN',
-  'LOT_REOPENED',
-  'STANDING_CHANGED',
-]
+/** Unsubscribing does not stop it. */
+export const isAlwaysSent = (kind: MailKind): boolean => messageRules[kind].list === 'none'
 
-/** Whether the cause of this notice can make an earlier message about a lot untrue, on any channel. */
-export const mayNeedCorrection = (kind: MailKind): boolean =>
-  correctingKinds.includes(kind) || isLinkMail(kind)
+export const isTextedKind = (kind: MailKind): boolean => messageRules[kind].text === 'always'
 
-const ownActKinds: readonly MailKind[] = ['OUTBID', 'CLOSING_SOON', 'WON_AUCTION', 'SECTION_WON', 'RECEIPT']
-
-/** Whether each such notice needs a bid, a watch or a payment of its reader, so that a seller cannot repeat it at will. */
-export const followsOwnAct = (kind: MailKind): boolean => ownActKinds.includes(kind)
-
-const alwaysSentKinds: readonly MailKind[] = [
-  'INVOICE',
-  'STATEMENT',
-  'RECEIPT',
-  'REMINDER',
-  'ACCOUNT_WARNING',
-]
-
-/** Unsubscribing does not stop records of money, requests to pay, news of who shares a bill, or warnings about the account. */
-export const isAlwaysSent = (kind: MailKind): boolean => alwaysSentKinds.includes(kind) || isLinkMail(kind)
-
-/** Results, money and corrections. A new kind reaches no blocked bidder until it is listed here. */
-const kindsForBlocked: readonly MailKind[] = [
-  'WON_AUCTION',
-  'SECTION_WON',
-  'COLLECTION_CHANGED',
-  'THANKS',
-  'DONOR_THANKS',
-  'LOT_CORRECTED',
-  'CONDITIONS_CORRECTED',
-  'SALE_RESCHEDULED',
-  // These can invite a bid or correct an earlier message. Their writers leave a blocked bidder only the correction.
-  'OUTBID',
-  'CLOSING_SOON',
-  'OFFER',
-  'NEW_MATCHES',
-]
-
-export const mayReachBlocked = (kind: MailKind): boolean =>
-  isAlwaysSent(kind) || mayNeedCorrection(kind) || kindsForBlocked.includes(kind)
-
-/** Whether this mail stops once the mail server has refused the address. With an invitation, staff try the address again. */
-export const stopsAfterRefusal = (kind: MailKind): boolean => !isAlwaysSent(kind) && kind !== 'INVITATION'
-
-interface Addressed {
+export interface MailConsent {
   readonly emailStatus?: string
   readonly mailOptOut?: boolean
   readonly interestNotices?: true
   readonly isRetained?: boolean
 }
 
-/** An address gets only invitations and receipts until its owner verifies it or staff vouch for it. A removed buyer gets nothing. */
+export type ConsentObstacle = 'no_address' | 'removed' | 'unverified' | 'unsubscribed'
+
+/** The part of `findObstacle` that rests on the person's address and consent. Staff are told of it before they send. */
 export function findMailObstacle(
-  person: Addressed | undefined,
+  person: MailConsent | undefined,
   kind: MailKind,
-): 'no_address' | 'removed' | 'unverified' | 'unsubscribed' | undefined {
+): ConsentObstacle | undefined {
+  const { address, list } = messageRules[kind]
+  if (address === 'its_own') return undefined
+
   if (person?.emailStatus === undefined) return 'no_address'
   if (person.isRetained === true) return 'removed'
-  if (person.emailStatus === 'unverified' && kind !== 'INVITATION' && kind !== 'RECEIPT') return 'unverified'
-  if (kind === 'NEW_MATCHES' && person.interestNotices !== true) return 'unsubscribed'
+  if (person.emailStatus === 'unverified' && address === 'confirmed') return 'unverified'
+  if (list === 'interests' && person.interestNotices !== true) return 'unsubscribed'
   return person.mailOptOut === true && !isAlwaysSent(kind) ? 'unsubscribed' : undefined
 }
-
-export const mayReceiveMail = (person: Addressed | undefined, kind: MailKind): boolean =>
-  findMailObstacle(person, kind) === undefined
-
-export const isMailKind = (kind: string): kind is MailKind => (mailKinds as readonly string[]).includes(kind)

@@ -8,7 +8,7 @@ import { saleBreakMs } from '../sales/sale-kinds.ts'
 import { email, language } from '../values/contact-fields.ts'
 import { instantMs, saleId, subjectId } from '../values/fields.ts'
 import { demoMail } from './demo-mail.ts'
-import { isAlwaysSent, type MailKind, mailKinds } from './mail-kinds.ts'
+import { isCorrection, type MailKind, mailKinds, messageRules } from './mail-kinds.ts'
 
 /** The `kind` of a failure to mail a sign-in code. It is no dead letter: the person requests a new code instead. */
 export const signInCodeKind = 'SIGN_IN_CODE'
@@ -192,6 +192,8 @@ export interface MailNotice {
   readonly onlyCorrects?: true
   /** Present if `about` belongs to an independent seller. */
   readonly seller?: NoticeSeller
+  /** With `seller`: an operator sent it, so it is not limited to the seller's share. */
+  readonly isByOperator?: true
 }
 
 interface MailEvent {
@@ -213,20 +215,8 @@ export interface MailMessage {
   readonly event: MailEvent
 }
 
-const ownMailQueues: Partial<Record<MailKind, string>> = {
-  OUTBID: '~outbid',
-  NEW_MATCHES: '~matches',
-  ACCOUNT_WARNING: '~warning',
-}
-
-/**
- * Outbid notices are limited to one per minute, so they get a queue of their own and delay no other message. Invoices
- * have one too, so that they never wait behind a notice for which the daily quota has no room. Notices of
- * matching auctions wait longest, so nothing waits behind them. Neither does anything wait behind a warning to an old address.
- */
 export function buildMailMessage(place: OutboxPosition, data: MailNotice): MailMessage {
-  const queue = isAlwaysSent(data.kind) ? '~billing' : '~mail'
-  return buildMessage(place, data, mailEndpoint, ownMailQueues[data.kind] ?? queue)
+  return buildMessage(place, data, mailEndpoint, `~${messageRules[data.kind].queue}`)
 }
 
 /** A win never waits behind a text for which the daily limit has no room, or behind a delayed copy. */
@@ -243,7 +233,9 @@ function buildMessage(
   queue: string,
 ): MailMessage {
   const { recipient } = data
-  const line = lineOf(recipient, queue)
+  // A seller's correction can wait a day for their share, so nothing may queue behind it.
+  const mayWait = data.seller !== undefined && isCorrection(data.kind)
+  const line = lineOf(recipient, mayWait ? `${queue}-${place.groupId}-${place.position}` : queue)
   const id = notificationId(place, line)
   const source = `/groups/${place.groupId}`
   const event = { specversion: '1.0', id, source, type: 'martillo.mail.v1', data } as const

@@ -16,13 +16,15 @@ export interface SaleFacts {
   readonly closesAtMs?: number
   /** For a timed sale without a closing time: when the next of its lots closes. */
   readonly nextCloseMs?: number
+  /** The notice said that some of its reader's matches close before the sale's date. */
+  readonly hasEarlierLot?: true
   /** A hash, because thousands of records hold it. */
   readonly placeHash?: number
   /** Present once no lot is left to bid on. */
   readonly end?: 'called_off' | 'ended'
 }
 
-export type SaleChange = 'new_date' | 'new_place' | 'called_off' | 'ended' | 'resumed'
+export type SaleChange = 'new_date' | 'new_place' | 'called_off' | 'ended' | 'resumed' | 'earlier_lot'
 
 /** What a notice covers. It is recorded when the notice has been delivered. */
 export interface ToldMatches {
@@ -35,7 +37,7 @@ export interface ToldMatches {
 
 /** What a queued notice has to say now. */
 export interface MatchNotice<Match> {
-  /** Empty in a correction. */
+  /** In a correction, only the lots that now close earlier. */
   readonly matches: readonly Match[]
   readonly change?: SaleChange
   /** Absent if there is no news. */

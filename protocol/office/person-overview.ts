@@ -1,10 +1,13 @@
 /** Schemas of what staff read about one person. Source: docs/reference/protocol.md, "People". */
+
 import { z } from 'zod'
 import { idShape } from '../ids.ts'
 import { paddleBody } from '../sales/sale-answers.ts'
 import { amount, count, currency, instantMs, list, saleId, subjectId } from '../values/fields.ts'
 import { previewBody } from './billing/previews.ts'
 import { doorGuestBody } from './door.ts'
+import { mailKinds } from './mail-kinds.ts'
+import { messageFates } from './message-fates.ts'
 
 const text = z.string()
 
@@ -46,7 +49,12 @@ export type PersonOverviewBody = z.infer<typeof personOverviewBody>
 export type PersonInSale = z.infer<typeof inSale>
 
 const personMessage = z.strictObject({
-  kind: z.enum(['INVITATION', 'INVOICE', 'RECEIPT', 'REMINDER', 'THANKS', 'STATEMENT']),
+  kind: z
+    .enum(mailKinds)
+    .describe(
+      'Kinds other than invitations, invoices, receipts, reminders, thanks and statements are listed only if the rules for independent sellers dropped them',
+    ),
+  byText: z.literal(true).exactOptional().describe('It is a text that those rules dropped'),
   at: instantMs.describe('When it became due'),
   bookId: text.exactOptional().describe('The id of the sale or of the standalone auction'),
   title: text.exactOptional(),
@@ -55,19 +63,9 @@ const personMessage = z.strictObject({
   amount: amount.exactOptional().describe('For a receipt: the payment. Absent for a refund'),
   currency: currency.exactOptional(),
   status: z
-    .enum([
-      'queued',
-      'waiting',
-      'failed',
-      'address_added',
-      'no_mail',
-      'no_address',
-      'unverified',
-      'unsubscribed',
-      'practice',
-    ])
+    .enum([...messageFates, 'waiting', 'not_recorded'])
     .describe(
-      'Delivery is not recorded, so this follows from the known failures and the present settings. `queued`: no failure is known. `waiting`: it is being retried, or e-mail is paused. `address_added`: the invoice was issued without an address, so the message may not have left',
+      "Recorded when the message is queued or given up. `queued`: no failure is known. `waiting`: it is being retried, or e-mail is paused. `seller_not_chosen`: the person has not chosen to hear from the sale's independent seller. `seller_limit`: that seller had used their share. `not_recorded`: the message is older than the record, or became due a moment ago",
     ),
 })
 export type PersonMessage = z.infer<typeof personMessage>

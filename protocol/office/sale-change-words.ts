@@ -21,6 +21,7 @@ const english = {
     called_off: 'Called off',
     ended: 'Ended early',
     resumed: 'Going ahead',
+    earlier_lot: 'Closing earlier',
   } satisfies Record<SaleChange, string>,
   sentences: {
     new_date: 'This sale has a new date. Please disregard our earlier notice.',
@@ -28,6 +29,7 @@ const english = {
     called_off: 'This sale has been called off.',
     ended: 'This sale has ended earlier than announced.',
     resumed: 'This sale is going ahead after all. Please disregard our last notice.',
+    earlier_lot: 'Bidding on a lot that matches your interests ends earlier than our notice said.',
   } satisfies Record<SaleChange, string>,
 }
 
@@ -46,6 +48,7 @@ const spanish: typeof english = {
     called_off: 'Cancelada',
     ended: 'Terminada antes de tiempo',
     resumed: 'Sigue adelante',
+    earlier_lot: 'Cierre anticipado',
   },
   sentences: {
     new_date: 'Esta venta tiene una nueva fecha. No tengas en cuenta el aviso anterior.',
@@ -53,6 +56,8 @@ const spanish: typeof english = {
     called_off: 'Esta venta se ha cancelado.',
     ended: 'Esta venta ha terminado antes de lo anunciado.',
     resumed: 'Finalmente, esta venta sigue adelante. No tengas en cuenta el último aviso.',
+    earlier_lot:
+      'Las pujas por un lote que coincide con tus intereses terminan antes de lo que decía nuestro aviso.',
   },
 }
 

@@ -1,16 +1,4 @@
 /** Who gets text messages, and why one can fail. The state machine and the pages import this file, so it has no schemas. */
-import { type MailKind, mayNeedCorrection } from './mail-kinds.ts'
-
-/** The news that is worth a text. So is whatever makes an earlier text untrue. */
-const textedKinds: ReadonlySet<MailKind> = new Set<MailKind>([
-  'INVITATION',
-  'OUTBID',
-  'WON_AUCTION',
-  'SECTION_WON',
-  'COLLECTION_CHANGED',
-])
-
-export const isTextedKind = (kind: MailKind): boolean => textedKinds.has(kind) || mayNeedCorrection(kind)
 
 /** A `new_code` goes to a number that anybody could have typed. A `result` is a win or a correction. */
 export type TextKind = 'new_code' | 'code' | 'invitation' | 'outbid' | 'result' | 'bill' | 'new_close'

@@ -2,6 +2,7 @@
 import { writeCodesPage } from './codes-page.ts'
 import { writeCommandsPage } from './commands-page.ts'
 import { writeLimitsPage } from './limits-page.ts'
+import { writeMessagesPage } from './messages-page.ts'
 import { writeMetricsPage } from './metrics-page.ts'
 import { writeRoutesPage } from './routes-page.ts'
 import { writeSettingsPage } from './settings-page.ts'
@@ -14,6 +15,7 @@ export async function referencePages(): Promise<ReadonlyMap<string, string>> {
     ['docs/reference/metrics.md', writeMetricsPage()],
     ['docs/reference/limits.md', writeLimitsPage()],
     ['docs/reference/codes.md', writeCodesPage()],
+    ['docs/reference/messages.md', writeMessagesPage()],
     ['docs/reference/routes.md', writeRoutesPage()],
   ])
 }

@@ -30,6 +30,7 @@ import { mail } from './mail/feature.ts'
 import { createListingWatcher } from './mail/interest-matching.ts'
 import { isMatchEntry, listMatchPushes } from './mail/interest-notices.ts'
 import { MailLinks } from './mail/mail-links.ts'
+import { messageRecorder } from './mail/message-records.ts'
 import { createOutboxMail } from './mail/outbox-mail.ts'
 import { marketplace } from './marketplace/feature.ts'
 import { salesLimitPolicy } from './marketplace/limits-policy.ts'
@@ -185,7 +186,7 @@ export function openOffice(engine: Engine, options: OfficeOptions): Office & Off
       writePushNote: (data) => writePushNote(directCluster, mailLinks, data),
       listPushCorrections: (outbox, entry, facts) =>
         (isMatchEntry(entry.kind) ? listMatchPushes : listPushCorrections)(mailLinks, outbox, entry, facts),
-      listingWatcher: createListingWatcher(context),
+      watchers: [createListingWatcher(context), messageRecorder],
     },
     sessionRecords: {
       readMerges: (skip) => directCluster.read(reads.merges, { skip }),

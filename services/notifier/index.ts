@@ -10,7 +10,7 @@
 
 import { join } from 'node:path'
 import { createMailer, type Mailer } from '../../lib/mail/mailer.ts'
-import type { SharedCount } from '../../lib/mail/sent-count.ts'
+import type { SharedCounts } from '../../lib/mail/sent-count.ts'
 import type { MailConfig } from '../../lib/mail/settings.ts'
 import type { Clock } from '../../lib/runtime/clock.ts'
 import { type Drill, noDrill } from '../../lib/runtime/drill.ts'
@@ -97,7 +97,7 @@ export interface NotifierParts {
   /** The server in the same process. With HTTPS, it offers web push. */
   readonly site?: Parameters<typeof pushKeyOf>[2]
   /** Lets members count one daily quota of e-mail. */
-  readonly sharedCount?: SharedCount
+  readonly sharedCounts?: SharedCounts
   readonly outside?: OutsideCalls | undefined
 }
 

@@ -6,6 +6,7 @@
 import { isStillToSell, isStillTrue, needsCorrection } from '../../protocol/auctions/last-word.ts'
 import type { NotificationData, PushNote } from '../../protocol/auctions/notifications.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
+import { type MailKind, messageRules } from '../../protocol/office/mail-kinds.ts'
 import { findSaleChange } from '../../protocol/office/match-notices.ts'
 import type { MailSource } from './mail/source.ts'
 import type { BuyerSource } from './recipients.ts'
@@ -20,16 +21,24 @@ const obsolete: PostResult = {
   detail: 'the notice is no longer true, or has nothing to correct',
 }
 
-/** A message about a lot that says nothing of the reader's standing announces the lot, a bid on it or its call. */
-function invitesBid({ auction, kind, push }: PushData): boolean {
+/** The kind that treats a push message about a lot, if the message could ask for a bid. */
+function findInvitingKind({ auction, kind, push }: PushData): MailKind | undefined {
   const told = push?.says?.told
-  if (told !== undefined) return told === 'outbid' || told === 'reopened'
-  return auction !== undefined && (push?.isReminder === true || kind === 'NEW_AUCTION' || kind === 'NEW_BID')
+  if (told === 'outbid') return 'OUTBID'
+  if (told === 'reopened') return 'LOT_REOPENED'
+  if (told !== undefined || auction === undefined) return undefined
+
+  // A message that says nothing of the reader's standing announces the lot's call, the lot or a bid on it.
+  if (push?.isReminder) return 'LOT_COMING_UP'
+  if (kind === 'NEW_AUCTION') return 'NEW_MATCHES'
+  return kind === 'NEW_BID' ? 'OUTBID' : undefined
 }
 
 async function invitesBlocked(buyers: BuyerSource | undefined, data: PushData): Promise<boolean> {
   const { auction, recipient } = data
-  if (buyers?.mail === undefined || recipient === undefined || !invitesBid(data)) return false
+  const kind = findInvitingKind(data)
+  if (kind === undefined || messageRules[kind].invitesBid === 'never') return false
+  if (buyers?.mail === undefined || recipient === undefined) return false
   return await buyers.mail.isBlocked(recipient, auction?.id)
 }
 

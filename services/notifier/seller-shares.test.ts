@@ -63,3 +63,24 @@ test('SHARE3 a correction is no repeat, and counts only among the thirty', () =>
   expect(['$7', '$9'].map(trySending)).toEqual([true, true])
   expect(countSent(shares, () => buildNotice('mal', { kind: 'WIN_REPRICED' }))).toBe(25)
 })
+
+test('SHARE3 at the limit, the latest new date waits, and other mail is dropped and recorded', async () => {
+  const clock = new ManualClock()
+  const shares = new SellerShares(clock)
+  const fates: string[] = []
+  const source = { noteFate: async (_: MailNotice, fate: string) => fates.push(fate) > 0 }
+  const enforce = async (notice: MailNotice) => {
+    const result = await shares.enforce(source, { notice, channel: 'mail', dailyLimit: undefined })
+    return result?.ok === false ? result.failure : 'sent'
+  }
+  const move = (atMs: number) => buildNotice('mal', { kind: 'SALE_RESCHEDULED', atMs })
+  expect(countSent(shares, move)).toBe(30)
+
+  expect([await enforce(move(101)), await enforce(move(102))]).toEqual(['held', 'held'])
+  expect([await enforce(move(101)), await enforce(move(102))]).toEqual(['obsolete', 'held'])
+  expect(await enforce(buildNotice('mal', { isByOperator: true }))).toBe('sent')
+  expect([await enforce(buildNotice('mal', {})), fates]).toEqual(['obsolete', ['seller_limit']])
+
+  clock.advance(86_400_001)
+  expect(await enforce(move(102))).toBe('sent')
+})

@@ -8,16 +8,20 @@ import { LRUCache } from 'lru-cache'
 import type { MailDraft } from '../../lib/mail/layout.ts'
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { MailNotice } from '../../protocol/office/mail.ts'
-import { followsOwnAct, isCallNotice, mayNeedCorrection } from '../../protocol/office/mail-kinds.ts'
+import { isCorrection, messageRules, type SellerLimit } from '../../protocol/office/mail-kinds.ts'
+import type { MailSource } from './mail/source.ts'
+import type { PostResult } from './webhook.ts'
 
 const dayMs = 86_400_000
 /** One seller's part of the channel's daily limit. */
 const sharePerSeller = 0.25
-/** Messages of one kind, about one sale, lot or invoice, to one person. A correction is no repeat. */
+/** Messages of one kind, about one sale, lot or invoice, to one person. */
 const repeatsMax = 3
 /** Messages of all kinds to one person. A buyer of many single items gets an invoice for each. */
 const messagesPerPersonMax = 30
 const countsKept = 200_000
+/** How often a correction that waits looks at the share again. */
+const recheckMs = 60_000
 
 interface Limit {
   readonly key: string
@@ -37,24 +41,31 @@ function digestAmounts(draft: MailDraft | undefined): string {
 }
 
 function listLimits(notice: MailNotice, dailyLimit: number | undefined): Limit[] {
-  const { kind, recipient, seller } = notice
-  if (seller === undefined) return []
-
-  const limits: Limit[] = []
-  if (dailyLimit !== undefined)
-    limits.push({
-      key: seller.id,
-      most: Math.ceil(dailyLimit * sharePerSeller),
-      reason: `The seller ${seller.id} has used their share of the daily limit.`,
-    })
-  if (followsOwnAct(kind)) return limits
+  const { isByOperator, kind, recipient, seller } = notice
+  if (seller === undefined || isByOperator) return []
 
   const reason = `The seller ${seller.id} has written to this person too often today.`
-  if (!mayNeedCorrection(kind)) limits.push({ key: nameRepeats(notice), most: repeatsMax, reason })
-  // The reader chooses the lots of these reminders, which must not crowd out the invoice that follows.
-  if (!isCallNotice(kind))
-    limits.push({ key: `${seller.id} ${recipient}`, most: messagesPerPersonMax, reason })
-  return limits
+  const limits: Record<SellerLimit, Limit | undefined> = {
+    day:
+      dailyLimit === undefined
+        ? undefined
+        : {
+            key: seller.id,
+            most: Math.ceil(dailyLimit * sharePerSeller),
+            reason: `The seller ${seller.id} has used their share of the daily limit.`,
+          },
+    person: { key: `${seller.id} ${recipient}`, most: messagesPerPersonMax, reason },
+    repeats: { key: nameRepeats(notice), most: repeatsMax, reason },
+  }
+  return messageRules[kind].sellerLimits.flatMap((name) => limits[name] ?? [])
+}
+
+/** A message that is about to leave. `dailyLimit` is the channel's, if it has one. */
+interface Outgoing {
+  readonly notice: MailNotice
+  readonly channel: 'mail' | 'text'
+  readonly dailyLimit: number | undefined
+  readonly draft?: MailDraft | undefined
 }
 
 export class SellerShares {
@@ -63,9 +74,43 @@ export class SellerShares {
   readonly #sent = new LRUCache<string, readonly number[]>({ max: countsKept })
   /** The amounts that the last message of each series of repeats stated. Other amounts begin a new series. */
   readonly #lastAmounts = new LRUCache<string, string>({ max: countsKept })
+  /** The latest correction of each series of repeats. */
+  readonly #latest = new LRUCache<string, string>({ max: countsKept })
+  /** The corrections that have had to wait. */
+  readonly #held = new LRUCache<string, true>({ max: countsKept })
 
   constructor(clock: Pick<Clock, 'monotonicMs'>) {
     this.#clock = clock
+  }
+
+  /**
+   * Returns the result of a message that must not leave now. At a limit, a correction waits until a later one takes its place.
+   * Any other message is dropped, and its reader's record says so. Rejects if that record cannot be reached.
+   */
+  async enforce(
+    source: Pick<MailSource, 'noteFate'>,
+    { channel, dailyLimit, draft, notice }: Outgoing,
+  ): Promise<PostResult | undefined> {
+    if (notice.seller === undefined) return undefined
+    const detail = this.explainRefusal(notice, dailyLimit, draft)
+    if (isCorrection(notice.kind)) return this.#holdCorrection(notice, detail)
+    if (detail === undefined) return undefined
+
+    // Until an upgrade has finished, only a dead letter can show the drop of an e-mail.
+    const isShown = await source.noteFate(notice, 'seller_limit', channel)
+    return { ok: false, failure: isShown || channel === 'text' ? 'obsolete' : 'gone', detail }
+  }
+
+  #holdCorrection(notice: MailNotice, detail: string | undefined): PostResult | undefined {
+    const series = nameRepeats(notice)
+    const name = `${series} ${notice.atMs} ${notice.seq}`
+    if (!this.#held.has(name)) this.#latest.set(series, name)
+    if ((this.#latest.get(series) ?? name) !== name)
+      return { ok: false, failure: 'obsolete', detail: 'A later correction has taken its place.' }
+    if (detail === undefined) return undefined
+
+    this.#held.set(name, true)
+    return { ok: false, failure: 'held', detail, retryAfterMs: recheckMs }
   }
 
   /** Says why this message must not be sent, if a limit is reached. `dailyLimit` is the channel's, if it has one. */

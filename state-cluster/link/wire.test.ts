@@ -281,6 +281,7 @@ describe('the link on the wire', () => {
       stream: { groupId: group(2), kind: 'account' as const, key: 'bob', after: 9, limit: 100 },
       family: { buyerId: 'bob' as SubjectId },
       merges: { skip: 3 },
+      messageRecords: { buyerId: 'ann' as SubjectId },
       warnings: { buyerId: 'ann' as SubjectId },
       isErased: { groupId: group(2), buyerId: 'bob' as SubjectId },
       textHistory: { buyerId: 'bob' as SubjectId },

@@ -449,6 +449,7 @@ describe('entries', () => {
       note_erased: 515,
       note_bounce: 516,
       forget_warning: 517,
+      note_messages: 518,
       allow_texts: 800,
       end_texts: 801,
       note_stop: 802,

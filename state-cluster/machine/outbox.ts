@@ -14,7 +14,17 @@
  * Source: docs/internals/spec.md OUTBOX1–OUTBOX7, OUTBOX11; docs/internals/design.md "Notifications".
  */
 
-import { added, count, id, optional, type Plain, record, text, type ValueOf } from '../../lib/wire/codec.ts'
+import {
+  added,
+  count,
+  id,
+  mark,
+  optional,
+  type Plain,
+  record,
+  text,
+  type ValueOf,
+} from '../../lib/wire/codec.ts'
 import type { AuctionId, ServerId, SubjectId } from '../../protocol/ids.ts'
 import { fail } from './core/assert.ts'
 import { BlockLog, type Numbered } from './core/blocks.ts'
@@ -45,11 +55,17 @@ export const outboxEntry = record('outbox entry', {
   ...facts,
   /** The position of the previous waiting entry about the same auction, whoever owns it. Only reads set it. */
   follows: added(count),
+  isByOperator: added(mark),
 })
 export type OutboxEntry = ValueOf<typeof outboxEntry>
 
 /** key: block number   value: a block of these */
-const row = record('outbox entry', { number: count, owner: id<ServerId>(), ...facts })
+const row = record('outbox entry', {
+  number: count,
+  owner: id<ServerId>(),
+  ...facts,
+  isByOperator: added(mark),
+})
 
 export interface OutboxRecord extends Numbered, OutboxFacts {
   /** The position. */
@@ -116,6 +132,7 @@ function encodeRecord(record: OutboxRecord): readonly Plain[] {
     record.recipient ?? null,
     record.price ?? null,
   ]
+  if (record.isByOperator) return [...tuple, record.trace ?? null, mark.encode(true)]
   return record.trace === undefined ? tuple : [...tuple, record.trace]
 }
 
@@ -128,16 +145,19 @@ export function outboxPage(
 ): readonly OutboxEntry[] {
   const records =
     serverId === undefined ? outbox.pageOfAll(after, limit) : outbox.page(serverId, after, limit)
-  return records.map(({ number: position, kind, atMs, auctionId, seq, recipient, price, trace }) => ({
-    position,
-    kind,
-    atMs,
-    ...(auctionId === undefined ? {} : { auctionId }),
-    ...(seq === undefined ? {} : { seq }),
-    ...(recipient === undefined ? {} : { recipient }),
-    ...(price === undefined ? {} : { price }),
-    ...(trace === undefined ? {} : { trace }),
-  }))
+  return records.map(
+    ({ number: position, kind, atMs, auctionId, seq, recipient, price, trace, isByOperator }) => ({
+      position,
+      kind,
+      atMs,
+      ...(auctionId === undefined ? {} : { auctionId }),
+      ...(seq === undefined ? {} : { seq }),
+      ...(recipient === undefined ? {} : { recipient }),
+      ...(price === undefined ? {} : { price }),
+      ...(trace === undefined ? {} : { trace }),
+      ...(isByOperator && { isByOperator }),
+    }),
+  )
 }
 
 /** Adds `follows` to the entries of a page, so that their owner can keep the order with other owners. */
@@ -209,6 +229,7 @@ export class Outbox implements OutboxPort {
       recipient: facts.recipient,
       price: facts.price,
       trace: facts.trace,
+      isByOperator: facts.isByOperator,
       isGone: false,
     }
     this.log.append(record)
@@ -347,8 +368,21 @@ export class Outbox implements OutboxPort {
       if (item === null) continue
       // The fields are listed in the same order as in `add`. A spread would give each record its own hidden
       // class.
-      const { atMs, auctionId, kind, number, owner, price, recipient, seq, trace } = row.decode(item)
-      records.push({ number, owner, kind, atMs, auctionId, seq, recipient, price, trace, isGone: false })
+      const { atMs, auctionId, isByOperator, kind, number, owner, price, recipient, seq, trace } =
+        row.decode(item)
+      records.push({
+        number,
+        owner,
+        kind,
+        atMs,
+        auctionId,
+        seq,
+        recipient,
+        price,
+        trace,
+        isByOperator,
+        isGone: false,
+      })
     }
     this.log.load(records)
   }

@@ -53,6 +53,20 @@ describe.each(versions)('the house with a past of %s', (version) => {
     expect(await ask(lotPath)).toMatchObject({ status: 'open', bidCount, highBidder, price })
   })
 
+  test('PERSON9: a stopped address gets its own alerts again', async () => {
+    const { ask, mail } = await open()
+    const { id } = await ask('/sales', { title: 'Spring', mode: 'live' })
+    await ask(`/sales/${id}/lots`, { lot: '1', title: 'A lamp', openingBid: 100 })
+    const { paddle } = await ask(`/sales/${id}/paddles`, {
+      bidderId: kept.stoppedPersonId,
+      status: 'approved',
+    })
+    await ask(`/auctions/${id}:1/open`, {})
+    await ask(`/auctions/${id}:1/floor-bid`, { paddle, amount: 1_000 })
+    await ask(`/auctions/${id}:1/close`, {})
+    expect((await mail.next(stoppedAddress, /^You won/)).text).toContain('A lamp')
+  })
+
   test('FAIR26: a hold that has outlived its sale does not move a new one', async () => {
     const { ask } = await open()
     await ask('/house', { features: 'all' })

@@ -52,7 +52,13 @@ export async function startMailServer(port = 0, options: SMTPServerOptions = {})
       const responseCode = await server.reply(address)
       if (responseCode === 250) done()
       else if (responseCode === 552) done(refuse(responseCode, '5.2.2 Mailbox full'))
-      else done(refuse(responseCode, `<${address}>: Recipient address rejected`))
+      else
+        done(
+          refuse(
+            responseCode,
+            `${Math.floor(responseCode / 100)}.1.1 <${address}>: Recipient address rejected`,
+          ),
+        )
     },
     onData(stream, { envelope }, done) {
       const recipients = envelope.rcptTo.map(({ address }) => address)

@@ -14,6 +14,7 @@ import { Link, Panel } from '../staff/parts.tsx'
 import { PersonLink } from '../staff/person-link.tsx'
 import { Table } from '../staff/table.tsx'
 import { settleDeadLetter } from './house/notifications.tsx'
+import { kindWords } from './message-words.ts'
 import { blameField } from './people/fields.tsx'
 import './mail-panel.css'
 import { Loaded } from '../base/ui/load.tsx'
@@ -21,41 +22,6 @@ import { useLive } from '../base/ui/use-live.ts'
 import { tGuests } from '../staff/house-words.ts'
 
 type Failure = MailStatus['failures'][number]
-
-const kindWords: Readonly<Record<string, string>> = {
-  INVITATION: t`Invitation`,
-  PADDLE_APPROVED: t`Paddle approved`,
-  INVOICE: t`Invoice`,
-  RECEIPT: t`Receipt for a payment`,
-  REMINDER: t`Payment reminder`,
-  THANKS: t`Thank-you letter`,
-  DONOR_THANKS: t`Thank-you letter`,
-  ANNOUNCEMENT: t`Announcement by e-mail`,
-  SECTION_WON: t`Winner’s notice`,
-  OFFER: t`Offer of a lot`,
-  STATEMENT: t`Consignor’s statement`,
-  OUTBID: t`Outbid notice`,
-  CLOSING_SOON: t`Closing reminder`,
-  SALE_STARTED: t`Reminder of a live sale`,
-  LOT_COMING_UP: t`Reminder of a live sale`,
-  NEW_MATCHES: t`Notice of matching auctions`,
-  WIN_UNDONE: t`Correction notice`,
-  WIN_REPRICED: t`Correction notice`,
-  BIDS_REMOVED: t`Correction notice`,
-  LOT_CORRECTED: t`Correction notice`,
-  CONDITIONS_CORRECTED: t`Correction notice`,
-  LOT_WITHDRAWN: t`Correction notice`,
-  LOT_REOPENED: t`Correction notice`,
-  STANDING_CHANGED: t`Correction notice`,
-  SALE_RESCHEDULED: t`Correction notice`,
-  PADDLE_SHARED: t`Shared paddle`,
-  PADDLE_UNSHARED: t`Shared paddle`,
-  COLLECTION_CHANGED: t`Correction notice`,
-  PADDLE_SWAPPED: t`Correction notice`,
-  ACCOUNT_WARNING: t`Account warning`,
-  SIGN_IN_CODE: t`Sign-in code`,
-  WON_AUCTION: t`Winner’s notice`,
-}
 
 export function MailPanel(): JSX.Element {
   const status = useLive((http) => http.mailStatus())

@@ -33,7 +33,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Invited by e-mail': 'Con invitación por correo',
   'Same e-mail address as the consignor {0}': 'Mismo correo que el consignante {0}',
   'E-mail bounced: check the address': 'Correo rechazado: revisa la dirección',
-  'Alerts and news by e-mail have stopped': 'Ya no se le envían avisos ni novedades por correo',
+  'News by e-mail has stopped': 'Ya no se le envían novedades por correo',
   'Find duplicates': 'Buscar duplicados',
   Merge: 'Fusionar',
   'Merged two records of one person': 'Fusionó dos fichas de una persona',

@@ -38,8 +38,15 @@ export const spanish: Readonly<Record<string, string>> = {
   'Queued, and no failure is known': 'Se puso en cola de envío y no consta ningún fallo',
   'Not sent yet. Martillo keeps trying': 'Aún sin enviar. Martillo sigue intentándolo',
   'Not delivered. Check the address': 'No se entregó. Revisa la dirección',
-  'May not have been sent: the invoice had no e-mail address':
-    'Puede que no se enviara: la factura no tenía dirección de correo',
+  'Not recorded': 'No consta',
+  '{0}, by text': '{0}, por SMS',
+  'Not sent: the mail server had refused this address':
+    'Sin enviar: el servidor de correo había rechazado esta dirección',
+  'Not sent: blocked from bidding': 'Sin enviar: tiene bloqueadas las pujas',
+  'Not sent: this person has not chosen to hear from the independent seller':
+    'Sin enviar: esta persona no ha elegido recibir mensajes del vendedor independiente',
+  'Not sent: the independent seller had reached their limit of messages':
+    'Sin enviar: el vendedor independiente había alcanzado su límite de mensajes',
   'Not sent: e-mail is not set up': 'Sin enviar: el correo no está configurado',
   'Not sent: no e-mail address': 'Sin enviar: no hay dirección de correo',
   'Not sent: the address is not confirmed': 'Sin enviar: la dirección no está confirmada',

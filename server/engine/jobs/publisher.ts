@@ -37,7 +37,6 @@ import {
   type Recipient,
   type Target,
 } from './entry-recipients.ts'
-import { ListingChanges, type ListingWatcher } from './listing-changes.ts'
 import { OutboxFacts } from './outbox-facts.ts'
 import {
   idleMs,
@@ -47,6 +46,7 @@ import {
   retryLimits,
 } from './published-entries.ts'
 import { type QueueContext, RecipientQueues } from './recipient-queues.ts'
+import { type EntryWatcher, WatchedEntries } from './watched-entries.ts'
 
 /** A push message that replaces the one which a buyer's browsers show about a lot. */
 export interface PushCorrection {
@@ -69,8 +69,8 @@ export interface OutboxMail {
     entry: OutboxEntry,
     facts: OutboxFacts,
   ): AsyncIterable<PushCorrection>
-  /** Follows new and changed listings, for the notices of people's interests. */
-  readonly listingWatcher?: ListingWatcher
+  /** Each is offered an entry once its messages are queued, and works through its own batches. */
+  readonly watchers?: readonly EntryWatcher[]
   /** Starts to read the recipients of a page of entries, so that they are read concurrently. */
   prefetch(entries: readonly OutboxEntry[], facts: OutboxFacts): void
   /** Yields one message for each recipient who gets e-mail. Rejects with `ClusterError`. */
@@ -120,7 +120,7 @@ export class Publisher {
   readonly #entries: PublishedEntries
   readonly #recipients: EntryRecipients
   readonly #queues: RecipientQueues
-  readonly #listingChanges: ListingChanges | undefined
+  readonly #watched: readonly WatchedEntries[]
   readonly #stopping = new AbortController()
   #readPosition = 0
   #hasGained = false
@@ -140,8 +140,8 @@ export class Publisher {
     this.#heldBackoff = new Backoff(heldRetryLimits, context.random)
     this.#entries = new PublishedEntries(context, () => this.wake())
 
-    const watcher = context.mail?.listingWatcher
-    this.#listingChanges = watcher && new ListingChanges(context, watcher, this.#stopping.signal)
+    const watchers = context.mail?.watchers ?? []
+    this.#watched = watchers.map((watcher) => new WatchedEntries(context, watcher, this.#stopping.signal))
   }
 
   start(): void {
@@ -235,7 +235,7 @@ export class Publisher {
           throw error
         }
         if (this.#isStopped) return false
-        this.#listingChanges?.offer(entry, publication)
+        for (const watched of this.#watched) watched.offer(entry, publication)
         publication.end()
       }
       // Entries came from another server in the meantime; their positions may be before this one.

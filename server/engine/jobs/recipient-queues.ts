@@ -12,7 +12,7 @@ import { type CancelTimer, sleep } from '../../../lib/runtime/clock.ts'
 import type { NotificationKind, NotificationMessage } from '../../../protocol/auctions/notifications.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { isPersonalEndpoint, type MailMessage } from '../../../protocol/office/mail.ts'
-import { type MailKind, mailKinds } from '../../../protocol/office/mail-kinds.ts'
+import { type MailKind, mailKinds, messageRules } from '../../../protocol/office/mail-kinds.ts'
 import type { OutboxEntry } from '../../../state-cluster/engine.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import { BidPace } from './bid-pace.ts'
@@ -52,7 +52,7 @@ interface Line {
 }
 
 const keptKinds: ReadonlySet<NotificationKind | MailKind> = new Set([
-  ...mailKinds.filter((kind) => kind !== 'OUTBID'),
+  ...mailKinds.filter((kind) => messageRules[kind].queue !== 'outbid'),
   'END_OF_AUCTION',
   'CANCELED_AUCTION',
   'REVEAL_BID',

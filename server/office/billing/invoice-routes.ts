@@ -23,6 +23,7 @@ import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { readPersonBooks, readRecentRows } from '../directory/person-books.ts'
 import type { ResolvedPerson } from '../directory/resolved-person.ts'
 import { listUnreached, readPayers } from '../mail/reach.ts'
+import { markOperatorsMail } from '../mail/seller-notices.ts'
 import { addOtherDebts } from './customers/debtors.ts'
 import { missingBookAnswer, proposeToBook, readBookIdsOf } from './find-book.ts'
 import { onInvoice, readChanged, readRecordId, refusalAnswer } from './invoice-commands.ts'
@@ -89,7 +90,9 @@ async function issueAndList(
   const by = subjectOf(identityOf(call))
   const issued = await issueInvoices({ cluster, config }, book.id, { by, payerId: bidderId })
   if (!issued.ok) return rejectionAnswer(issued)
-  const refusal = send ? await mailInvoices({ cluster, config }, book.id, issued) : undefined
+  const refusal = send
+    ? await mailInvoices({ cluster, config }, book.id, issued, await markOperatorsMail(call))
+    : undefined
   if (refusal !== undefined) return rejectionAnswer(refusal)
 
   const mailedIds = new Set(send ? issued.invoices.map(({ payerId }) => payerId) : [])

@@ -16,6 +16,7 @@ export async function mailInvoices(
   { cluster, config }: InvoiceSender,
   bookId: string,
   issued: Issued,
+  mark: { readonly isByOperator?: true } = {},
 ): Promise<Rejected | undefined> {
   const invoices = issued.invoices.filter(({ isMailed }) => !isMailed)
   const mail = { type: 'queue_mail', kind: 'INVOICE', serverId: config.serverId as ServerId } as const
@@ -25,7 +26,7 @@ export async function mailInvoices(
     if (refusal !== undefined) return refusal
     await Promise.all(
       some.map(({ id, payerId }) =>
-        propose(cluster, firstGroup(cluster), { ...mail, buyerId: payerId, about: id }),
+        propose(cluster, firstGroup(cluster), { ...mail, ...mark, buyerId: payerId, about: id }),
       ),
     )
   }

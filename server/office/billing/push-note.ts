@@ -15,12 +15,9 @@ import type {
 import { subscriptionOf } from '../../../protocol/auctions/web-push.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { summariseNextStep } from '../../../protocol/office/billing/next-step.ts'
-import {
-  isCallNotice,
-  isLinkMail,
-  type MailKind,
-  mayNeedCorrection,
-} from '../../../protocol/office/mail-kinds.ts'
+import type { NewClose } from '../../../protocol/office/mail.ts'
+import { isCallNotice, isLinkMail, type MailKind } from '../../../protocol/office/mail-kinds.ts'
+import { findObstacle } from '../../../protocol/office/message-obstacles.ts'
 import { describeNewClose } from '../../../protocol/office/new-close.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
@@ -176,10 +173,8 @@ async function* listNewCloses(
   context: OutboxContext,
   entry: OutboxEntry,
   facts: OutboxFacts,
+  close: NewClose,
 ): AsyncGenerator<PushCorrection> {
-  const close = await readNewClose(context.cluster, entry.auctionId)
-  if (close === undefined) return
-
   for await (const { buyer } of listSubscribers(listRecipients(context, entry), facts)) {
     const text = describeNewClose(close, (await facts.person(buyer.id))?.language ?? 'en')
     yield {
@@ -217,9 +212,11 @@ export async function* listPushCorrections(
   const about = entry.auctionId
   const cause = findMailKind(entry.kind)
   if (cause === undefined || about === undefined || isPractice(about)) return
-  if (cause === 'SALE_RESCHEDULED') yield* listNewCloses(links, context, entry, facts)
-  if (isCallNotice(cause)) yield* listCallPushes(links, context, entry, facts)
-  if (!mayNeedCorrection(cause) && !isNotified(cause) && !isAboutSale(cause)) return
+
+  const close = cause === 'SALE_RESCHEDULED' ? await readNewClose(cluster, about) : undefined
+  if (findObstacle(cause, 'push', undefined, { hasNewClose: close !== undefined }) !== undefined) return
+  if (close !== undefined) return yield* listNewCloses(links, context, entry, facts, close)
+  if (isCallNotice(cause)) return yield* listCallPushes(links, context, entry, facts)
 
   for await (const { buyer, readerId } of listSubscribers(listReaders(context, entry, cause), facts)) {
     const onlyCorrects = !changesWin(cause) || readerId !== entry.recipient

@@ -14,7 +14,7 @@ import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import { type Cluster, type OutboxEntry, reads } from '../../../state-cluster/index.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
-import type { ListingWatcher } from '../../engine/jobs/listing-changes.ts'
+import type { EntryWatcher } from '../../engine/jobs/watched-entries.ts'
 import { readSeller } from './seller-notices.ts'
 
 /** Lots whose words one read looks up, so that it delays no bid. */
@@ -42,7 +42,7 @@ function findChangedSale({ auctionId, kind, seq }: OutboxEntry): SaleId | undefi
 }
 
 /** A mail server can be set up while the server runs. */
-export function createListingWatcher(setup: { readonly mailer: unknown }): ListingWatcher {
+export function createListingWatcher(setup: { readonly mailer: unknown }): EntryWatcher {
   return {
     watches: (entry) =>
       (matchingKinds.includes(entry.kind) || findChangedSale(entry) !== undefined) &&

@@ -296,6 +296,12 @@ test('MATCH9 a notice says that a matching lot closes before its sale, and so do
 
   await send(`PATCH /sales/${sale}`, { place: 'The Dome' })
   expect((await smtp.next(ada.email, /^New place/)).text).toContain('close earlier')
+
+  await smtp.next(ben.email, /^New place/)
+  await send(`PATCH /auctions/${sale}:2`, { durationMs: dayMs })
+  expect((await smtp.next(ben.email, /^Closing earlier: Planets$/)).text).toContain('A sundial')
+  await untilDrained()
+  expect(ada.listSubjects()).toHaveLength(2)
 }, 90_000)
 
 test('MATCH9 a sale without a closing time is announced with that of its next lot, which is corrected', async () => {
@@ -405,7 +411,7 @@ test("SHARE4 an independent seller's sales go into the daily notice, under the h
   expect(ada.listSubjects()).toHaveLength(1)
 }, 60_000)
 
-test("SHARE1 SHARE2 SHARE3 an independent seller's announcements reach those who joined, three times at most", async () => {
+test("SHARE1 SHARE2 SHARE3 NOTICE9 an independent seller's announcements reach those who joined, three times at most", async () => {
   await send('POST /marketplace/fee', { fee: null })
   const seller = await house.tokenFor('shop:trudy', 'seller')
   const { saleId } = await listAsSeller(seller, 'Security alert', 'alarms')
@@ -429,6 +435,19 @@ test("SHARE1 SHARE2 SHARE3 an independent seller's announcements reach those who
   const expected = { to: ada.email, subject: 'News about a sale that you joined' }
   expect(sent).toMatchObject([expected, expected, expected])
   expect(sent[0]?.text).toContain('“Trudy’s Things”, an independent seller')
+
+  const listFates = async ({ id }: { id: string }) =>
+    (await send(`GET /people/${id}/messages`))['messages'].map(
+      ({ kind, status }: Json) => `${kind} ${status}`,
+    )
+  expect(await listFates(ada)).toEqual(Array(2).fill('ANNOUNCEMENT seller_limit'))
+  expect(await listFates(unasked)).toContain('ANNOUNCEMENT seller_not_chosen')
+  expect((await send('GET /mail'))['failures']).toEqual([])
+
+  await send(`POST /sales/${saleId}/announce`, { text: 'From the house', email: true })
+  await untilDrained()
+  const told = smtp.messages.filter(({ text }) => text.includes('From the house')).map(({ to }) => to)
+  expect(told).toEqual(expect.arrayContaining([ada.email, unasked.email]))
 }, 60_000)
 
 test("SHARE1 a seller who has not listed since the fee was set gets the house's subject, and an operator keeps their own", async () => {

@@ -9,8 +9,8 @@ import type { PushNote } from '../../../protocol/auctions/notifications.ts'
 import { subscriptionOf } from '../../../protocol/auctions/web-push.ts'
 import type { SaleId, ServerId, SubjectId } from '../../../protocol/ids.ts'
 import { buildMailMessage, type MailMessage } from '../../../protocol/office/mail.ts'
-import { mayReceiveMail } from '../../../protocol/office/mail-kinds.ts'
 import type { MatchNotice } from '../../../protocol/office/match-notices.ts'
+import { findObstacle } from '../../../protocol/office/message-obstacles.ts'
 import {
   explainSaleChange,
   headSaleChange,
@@ -37,7 +37,7 @@ const pushHeadings = {
 
 /** A NEW_MATCHES entry is from before the feature `delivered_notices`, and is for both channels. */
 export const isMatchEntry = (kind: OutboxEntry['kind']): boolean =>
-  kind === 'NEW_MATCHES' || kind === 'MATCH_MAIL' || kind === 'MATCH_PUSH'
+  kind === 'NEW_MATCHES' || kind === 'MATCH_MAIL' || kind === 'MATCH_CORRECTION' || kind === 'MATCH_PUSH'
 
 interface QueueContext {
   readonly cluster: Cluster
@@ -81,13 +81,15 @@ export async function* prepareMatchMail(
   const { auctionId: about, atMs, position } = entry
   if (mailer === undefined || entry.kind === 'MATCH_PUSH') return
   const person = entry.recipient && (await facts.person(entry.recipient))
-  if (!person || !mayReceiveMail(person, 'NEW_MATCHES') || (await isRestored(context, entry))) return
+  const kind = entry.kind === 'MATCH_CORRECTION' ? 'MATCHES_CORRECTED' : 'NEW_MATCHES'
+  if (!person || findObstacle(kind, 'mail', person) !== undefined || (await isRestored(context, entry)))
+    return
 
   const recipient = person.mergedInto ?? person.id
   yield buildMailMessage(
     { timeline, groupId: context.groupId, position },
     {
-      kind: 'NEW_MATCHES',
+      kind,
       recipient,
       atMs,
       ...mailLinks.buildFor(recipient, 'interests'),
@@ -103,7 +105,8 @@ export async function* listMatchPushes(
   entry: OutboxEntry,
   facts: OutboxFacts,
 ): AsyncGenerator<PushCorrection> {
-  const buyer = entry.kind !== 'MATCH_MAIL' && entry.recipient && (await facts.buyer(entry.recipient))
+  const isForPush = entry.kind === 'MATCH_PUSH' || entry.kind === 'NEW_MATCHES'
+  const buyer = isForPush && entry.recipient && (await facts.buyer(entry.recipient))
   if (!buyer) return
   const addresses = [buyer.endpoint ?? '', ...(buyer.endpoints ?? []).map(({ url }) => url)]
   if (!addresses.some(subscriptionOf) || (await isRestored(context, entry))) return
@@ -111,6 +114,8 @@ export async function* listMatchPushes(
   const saleId = entry.auctionId as string | undefined as SaleId | undefined
   const notice = await readPushNotice(context.cluster, buyer.id, saleId)
   if (notice.matches.length === 0 && notice.change === undefined) return
+  const kind = notice.change === undefined ? 'NEW_MATCHES' : 'MATCHES_CORRECTED'
+  if (findObstacle(kind, 'push', undefined) !== undefined) return
 
   const language = (await facts.person(buyer.id))?.language ?? 'en'
   const { told } = notice

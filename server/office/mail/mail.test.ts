@@ -425,7 +425,7 @@ it('retries 451 but not 550, lists both, and keeps addresses out of every file a
   )
   const texts = files.filter((path) => statSync(path).isFile()).map((path) => readFileSync(path, 'utf8'))
   const written = [...texts, ...logLines, ...house.logLines, JSON.stringify(failures)].join('\n')
-  expect(texts.join('')).toContain('550 [address]')
+  expect(texts.join('')).toContain('550 5.1.1 [address]')
   expect(written).not.toContain('.private')
 
   expect(await operate('/dead-letters', { id: letter?.id, action: 'retry' })).toEqual({

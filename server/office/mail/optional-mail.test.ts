@@ -2,6 +2,7 @@
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
 import type { PeopleBody } from '../../../protocol/office/guests.ts'
 import type { MailStatus } from '../../../protocol/office/mail.ts'
+import type { PersonMessagesBody } from '../../../protocol/office/person-overview.ts'
 import { startMailServer } from '../../../tests/support/mail-server.ts'
 import { until } from '../../../tests/support/processes.ts'
 import { startPushService } from '../../../tests/support/push-service.ts'
@@ -165,35 +166,49 @@ it('NOTICE7: mail that unsubscribing stops names its list, and a warning names n
   const lists = (await listMail(ann)).map(
     ({ parsed }) => parsed.headerLines.find(({ key }) => key === 'list-id')?.line,
   )
-  expect(lists).toEqual([expect.stringContaining('Auction notices <notices.auction.example>'), undefined])
+  expect(lists).toEqual([expect.stringContaining('Auction notices <notices.'), undefined])
 })
 
-it('PERSON9: optional mail stops for a refused address and staff see that, until a message arrives', async () => {
-  const saleId = await site.createSale(['Quilt', 'Vase', 'Lamp'])
+it('PERSON9: news stops for a refused address and staff see that, but an alert about a bid is tried and ends it', async () => {
+  const saleId = await site.createSale(['Quilt', 'Vase'])
   const ann = await addGuest(saleId)
   const ben = await site.list(saleId, 'Ben')
   const readAnn = async () => (await site.operate<PeopleBody>(`/people?q=${ann.email}`)).people[0]
-  async function outbidAnn(lot: number): Promise<void> {
-    await site.bid(`${saleId}:${lot}`, [ann, ben])
+  async function announce(text: string): Promise<void> {
+    await site.operate(`/sales/${saleId}/announce`, { text, email: true })
     await site.drain()
   }
 
   smtp.reply = () => 550
-  await outbidAnn(1)
+  await announce('Dinner is served')
   expect(await readAnn()).toMatchObject({ addressRefused: true, bouncedAt: expect.any(Number) })
   smtp.reply = () => 250
-  await outbidAnn(2)
+  await announce('Dessert is served')
   expect(smtp.attempts.filter((to) => to === ann.email)).toHaveLength(1)
-  expect(await site.listTexts(ann)).toHaveLength(2)
 
-  const { failures } = await site.operate<MailStatus>('/mail')
-  await site.operate('/dead-letters', {
-    id: failures.find(({ buyerId }) => buyerId === ann.id)?.id,
-    action: 'retry',
-  })
+  await site.bid(`${saleId}:1`, [ann, ben])
+  expect(await listSubjects(ann)).toEqual(['You have been outbid on Quilt'])
   expect(await readAnn()).not.toHaveProperty('addressRefused')
-  await outbidAnn(3)
-  expect(await listSubjects(ann)).toEqual(['You have been outbid on 2 lots', 'You have been outbid on Lamp'])
+})
+
+it('PERSON9, NOTICE9: a refused invitation stays failed when its dead letter is dropped, and not when it is sent', async () => {
+  const saleId = await site.createSale()
+  const statuses: unknown[] = []
+  for (const action of ['drop', 'retry']) {
+    const ann = await addGuest(saleId)
+    smtp.reply = () => 550
+    await site.operate(`/buyers/${ann.id}/invitation`, { saleId })
+    await site.drain()
+    smtp.reply = () => 250
+
+    const { failures } = await site.operate<MailStatus>('/mail')
+    await site.operate('/dead-letters', {
+      id: failures.find(({ buyerId }) => buyerId === ann.id)?.id,
+      action,
+    })
+    statuses.push((await site.operate<PersonMessagesBody>(`/people/${ann.id}/messages`)).messages[0]?.status)
+  }
+  expect(statuses).toEqual(['failed', 'queued'])
 })
 
 it('PERSON9: an address stays refused when a later message fails for another reason', async () => {

@@ -9,14 +9,9 @@ import {
   type MailMessage,
   type MailNotice,
 } from '../../../protocol/office/mail.ts'
-import {
-  isCallNotice,
-  isLinkMail,
-  isMailKind,
-  type MailKind,
-  mayReceiveMail,
-} from '../../../protocol/office/mail-kinds.ts'
-import { isTextedKind, wantsTexts } from '../../../protocol/office/text-kinds.ts'
+import { isCallNotice, isMailKind, type MailKind, messageRules } from '../../../protocol/office/mail-kinds.ts'
+import type { MessageFate } from '../../../protocol/office/message-fates.ts'
+import { type Addressee, findObstacle, toFate } from '../../../protocol/office/message-obstacles.ts'
 import { isDemoAddress } from '../../../protocol/sales/demo.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
@@ -35,6 +30,7 @@ import { isAccountInUse } from '../directory/account-use.ts'
 import { findFollowers } from './call-notices.ts'
 import { isMatchEntry, prepareMatchMail } from './interest-notices.ts'
 import type { MailLinks } from './mail-links.ts'
+import { noteDecision } from './message-records.ts'
 import { readNewClose } from './new-close.ts'
 import { mayLeaveSale } from './practice-mail.ts'
 import { findIndependentSeller, hasChosenSeller } from './seller-notices.ts'
@@ -132,15 +128,15 @@ async function* prepareNotices(
   facts: OutboxFacts,
 ): AsyncGenerator<MailMessage> {
   const { mailLinks, texts } = channels
-  const { auctionId: about, atMs, position, seq } = entry
+  const { auctionId: about, position } = entry
   const kind = findMailKind(entry.kind)
-  if (!hasChannel(channels) || kind === undefined) return
+  if (kind === undefined) return
+  const { isRecorded, text } = messageRules[kind]
+  if (!hasChannel(channels) && !isRecorded) return
+
   const place = { timeline, groupId: context.groupId, position }
   const mayText = texts.isOn && !isPractice(about)
-  const newClose = kind === 'SALE_RESCHEDULED' ? await readNewClose(context.cluster, about) : undefined
-  const isTexted = mayText && (isTextedKind(kind) || newClose !== undefined)
-  const billId = mayText && kind === 'INVOICE' && about !== undefined && bookIdOfRecord(about)
-  const seller = await findIndependentSeller(context.cluster, facts, about)
+  const begin = await planNotices(context, mailLinks, entry, kind, facts)
 
   const texted = new Set<SubjectId>()
   const reached = new Set<SubjectId>()
@@ -150,36 +146,63 @@ async function* prepareNotices(
     const personId = person?.mergedInto ?? recipient
     if (reached.has(personId)) continue
     reached.add(personId)
-    if (seller && about && !(await hasChosenSeller(context.cluster, { about, kind, seller }, person)))
-      continue
 
-    const begin = (to: SubjectId): MailNotice => ({
-      kind,
-      recipient: to,
-      atMs,
-      ...mailLinks.buildFor(to),
-      ...(about !== undefined && { about }),
-      ...(seq !== undefined && { seq }),
-      ...(newClose && { newClose }),
-      ...(seller && { seller }),
-    })
-    for (const reader of isTexted ? await listTextReaders(context, facts, begin(recipient)) : []) {
+    const notice = begin(recipient)
+    const fate = canMail(channels, person) ? await decideMail(context, notice, person) : 'no_mail'
+    const isMailed = fate === 'queued' && person?.bouncedAtMs === undefined
+    const circumstances = { hasNewClose: notice.newClose !== undefined, isMailed }
+    const takesText = (reader: Addressee | undefined): boolean =>
+      mayText && findObstacle(kind, 'text', reader, circumstances) === undefined
+    // An invitation that goes by text has reached its reader, but the text of an invoice only leads to the bill.
+    const shownFate = text === 'always' && takesText(person) ? 'queued' : fate
+
+    const isAllowed = await isAllowedForSeller(context, notice, person)
+    if (!isAllowed && shownFate === 'queued') noteDecision(entry, notice, 'seller_not_chosen')
+    else if (isRecorded && shownFate !== undefined) noteDecision(entry, notice, shownFate)
+    if (!isAllowed) continue
+
+    const mayBeTexted = mayText && text !== 'never'
+    for (const reader of mayBeTexted ? await listTextReaders(context, facts, notice, takesText) : []) {
       const readerId = reader.mergedInto ?? reader.id
-      const notice = { ...begin(readerId), ...(reader.onlyCorrects && { onlyCorrects: reader.onlyCorrects }) }
-      if (!texted.has(readerId)) yield buildTextMessage(place, completeText(mailLinks, notice, reader))
+      const ofText = { ...begin(readerId), ...(reader.onlyCorrects && { onlyCorrects: reader.onlyCorrects }) }
+      if (!texted.has(readerId)) yield buildTextMessage(place, completeText(mailLinks, ofText, reader))
       texted.add(readerId)
     }
-
-    const getsMail = canMail(channels, person) && (await isMailed(context, kind, about, person))
-    // A text cannot carry the invoice, but it leads to the bill.
-    if (billId && person && wantsTexts(person) && (!getsMail || person.bouncedAtMs !== undefined))
-      yield buildTextMessage(place, completeText(mailLinks, { ...begin(personId), about: billId }, person))
-    if (getsMail)
-      yield buildMailMessage(
-        place,
-        await completeMail(context, mailLinks, begin(recipient), person, entry.price),
-      )
+    if (fate === 'queued')
+      yield buildMailMessage(place, await completeMail(context, mailLinks, notice, person, entry.price))
   }
+}
+
+/** Reads what all notices of an entry share. Returns a function that begins the notice for one reader. */
+async function planNotices(
+  { cluster }: OutboxContext,
+  mailLinks: MailLinks,
+  { atMs, auctionId: about, isByOperator, seq }: OutboxEntry,
+  kind: MailKind,
+  facts: OutboxFacts,
+): Promise<(recipient: SubjectId) => MailNotice> {
+  const newClose = kind === 'SALE_RESCHEDULED' ? await readNewClose(cluster, about) : undefined
+  const seller = await findIndependentSeller(cluster, facts, about)
+  return (recipient) => ({
+    kind,
+    recipient,
+    atMs,
+    ...mailLinks.buildFor(recipient),
+    ...(about !== undefined && { about }),
+    ...(seq !== undefined && { seq }),
+    ...(newClose && { newClose }),
+    ...(seller && { seller }),
+    ...(seller && isByOperator && { isByOperator }),
+  })
+}
+
+async function isAllowedForSeller(
+  { cluster }: OutboxContext,
+  { about, isByOperator, kind, seller }: MailNotice,
+  person: PersonView | undefined,
+): Promise<boolean> {
+  if (seller === undefined || about === undefined || isByOperator) return true
+  return await hasChosenSeller(cluster, { about, kind, seller }, person)
 }
 
 /** Notices name only one account of joined paddles, but the phone that gets the texts may be the other's. */
@@ -187,29 +210,33 @@ async function listTextReaders(
   { cluster }: OutboxContext,
   facts: OutboxFacts,
   { about, kind, recipient }: MailNotice,
+  takesText: (reader: Addressee) => boolean,
 ): Promise<(PersonView & Pick<MailNotice, 'onlyCorrects'>)[]> {
-  const saleId = about && kind !== 'INVITATION' && (lotOfId(about)?.saleId ?? (about as SaleId))
+  const isPersonal = kind === 'INVITATION' || kind === 'INVOICE'
+  const saleId = about && !isPersonal && (lotOfId(about)?.saleId ?? (about as SaleId))
   const paddle = saleId ? await cluster.read(reads.paddle, { saleId, bidderId: recipient }) : undefined
   const people = await Promise.all([recipient, ...(paddle?.partnerIds ?? [])].map((id) => facts.person(id)))
-  const readers = people.filter((person) => person !== undefined).filter(wantsTexts)
+  const readers = people.filter((person) => person !== undefined).filter(takesText)
 
   // A couple with one number hears news once. Corrections go to each, because either may have had the earlier text.
-  const isNews = ['OUTBID', 'WON_AUCTION', 'SECTION_WON', 'SALE_RESCHEDULED'].includes(kind)
+  const { corrects } = messageRules[kind]
+  const isNews = corrects === 'nothing' || corrects === 'date'
   const firsts = uniqBy(sortBy(readers, ['id']), ({ mobile }) => mobile?.number)
   const others = readers.filter((one) => !isNews && !firsts.includes(one))
   return [...firsts, ...others.map((one) => ({ ...one, onlyCorrects: true as const }))]
 }
 
-async function isMailed(
+/** `undefined`: this person needs no such message. */
+async function decideMail(
   context: OutboxContext,
-  kind: MailKind,
-  about: string | undefined,
+  { about, kind }: MailNotice,
   person: PersonView | undefined,
-): Promise<boolean> {
-  if (kind !== 'DONOR_THANKS' && !mayReceiveMail(person, kind)) return false
-  if (!(await mayLeaveSale(context.cluster, about, person))) return false
-  const isUpdate = isLinkMail(kind) || kind === 'SALE_RESCHEDULED'
-  return !isUpdate || (person !== undefined && (await hasHeard(context, person)))
+): Promise<MessageFate | undefined> {
+  const obstacle = findObstacle(kind, 'mail', person)
+  if (obstacle !== undefined) return toFate(obstacle)
+  if (!(await mayLeaveSale(context.cluster, about, person))) return 'practice'
+  if (!messageRules[kind].needsContact) return 'queued'
+  return person !== undefined && (await hasHeard(context, person)) ? 'queued' : undefined
 }
 
 async function completeMail(
@@ -242,10 +269,13 @@ function completeText(
   notice: MailNotice,
   { closedWays, mobile }: PersonView,
 ): MailNotice {
-  const { about, atMs, kind, recipient: buyerId } = notice
+  const { atMs, kind, recipient: buyerId } = notice
   if (kind !== 'INVITATION') {
+    // A text cannot carry the invoice, but it leads to the bill. A copy of a failed text already names that.
+    const about =
+      (kind === 'INVOICE' && notice.about && !notice.resends && bookIdOfRecord(notice.about)) || notice.about
     const payUrl = about && kind !== 'OUTBID' && mailLinks.buildBillUrl(about, buyerId)
-    return payUrl ? { ...notice, payUrl } : notice
+    return { ...notice, ...(about && { about }), ...(payUrl && { payUrl }) }
   }
 
   if (mobile === undefined || mobile.status === 'alerts_only' || closedWays?.includes('phone')) return notice

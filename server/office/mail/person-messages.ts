@@ -1,43 +1,44 @@
 /**
  * Lists the invitations, invoices, receipts, statements and letters of one person.
  *
- * The state records when each became due, but not its delivery. So a message's status follows from the failures that
- * are known, and from the settings as they are now.
+ * The books say when each became due, and the person's record what was decided about it then. Only a pause and the failures
+ * that are still open come from the notifier. Source: docs/internals/spec.md NOTICE9.
  */
 
 import type { Permission } from '../../../protocol/http/permissions.ts'
-import { isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
+import { type AuctionId, isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
 import type { MailStatus } from '../../../protocol/office/mail.ts'
-import { findMailObstacle, stopsAfterRefusal } from '../../../protocol/office/mail-kinds.ts'
+import { isMailKind } from '../../../protocol/office/mail-kinds.ts'
 import type { PersonMessage } from '../../../protocol/office/person-overview.ts'
-import { mayReceiveTexts } from '../../../protocol/office/text-kinds.ts'
-import { type Cluster, type PersonView, reads } from '../../../state-cluster/index.ts'
-import { may } from '../../engine/access/policy.ts'
+import { type Cluster, type MessageRecord, type PersonView, reads } from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
+import { may, seesAllPayers } from '../../engine/access/policy.ts'
+import { findHomeId } from '../../engine/auth/link-scope.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
 import { readPeople } from '../directory/contacts.ts'
 import { maySeePerson } from '../directory/person-access.ts'
 import { readPersonBooks, sortLatestFirst } from '../directory/person-books.ts'
 import { type ResolvedPerson, resolvePerson } from '../directory/resolved-person.ts'
-import { mayLeaveSale } from './practice-mail.ts'
 
 const messagesListed = 100
 
 /** Each kind is shown to those who may read its document. */
-const permissions: Readonly<Record<Exclude<PersonMessage['kind'], 'INVITATION'>, Permission>> = {
+const permissions = {
   INVOICE: 'money.read',
   RECEIPT: 'money.read',
   REMINDER: 'invoices.issue',
   THANKS: 'invoices.issue',
   STATEMENT: 'statements.read',
-}
+} as const satisfies Record<string, Permission>
 
 type Status = PersonMessage['status']
 type Failure = MailStatus['failures'][number]
 
 interface Due extends Omit<PersonMessage, 'status'> {
-  /** Its invoice was issued while the payer had no e-mail address. */
-  readonly lackedAddress?: boolean
+  /** As in its record. */
+  readonly about: string | undefined
+  readonly seq?: number | undefined
 }
 
 interface Delivery {
@@ -55,7 +56,12 @@ async function listInvitations(call: Call, person: PersonView | undefined): Prom
   for (const { atMs: at, saleId } of person.invitations) {
     const sale = saleId && (await cluster.read(reads.sale, { saleId: saleId as SaleId }))
     if (!may(identity, 'paddles.read', sale)) continue
-    found.push({ kind: 'INVITATION', at, ...(sale && { bookId: sale.id, title: sale.terms.title }) })
+    found.push({
+      kind: 'INVITATION',
+      at,
+      about: saleId,
+      ...(sale && { bookId: sale.id, title: sale.terms.title }),
+    })
   }
   return found
 }
@@ -66,7 +72,7 @@ async function listOfBook({ cluster, identity }: Call, bookId: string, personId:
 
   const found: Due[] = []
   const messages = await cluster.read(reads.bookMessages, { bookId, personId })
-  for (const { amount, atMs: at, invoiceId, kind } of messages.slice(-messagesListed)) {
+  for (const { amount, atMs: at, invoiceId, kind, seq } of messages.slice(-messagesListed)) {
     if (!may(identity, permissions[kind], book)) continue
     const invoice = invoiceId ? await cluster.read(reads.invoice, { bookId, invoiceId }) : undefined
     found.push({
@@ -76,7 +82,8 @@ async function listOfBook({ cluster, identity }: Call, bookId: string, personId:
       title: book.title,
       ...(invoice && { invoiceId: invoice.id, number: invoice.number }),
       ...(amount !== undefined && { amount, currency: book.currency }),
-      lackedAddress: invoice?.bidderId === personId && invoice.recipient?.email === undefined,
+      about: kind === 'INVOICE' ? invoiceId : bookId,
+      seq,
     })
   }
   return found
@@ -98,18 +105,36 @@ async function listDue(call: Call, resolved: ResolvedPerson, person: PersonView 
     .slice(0, messagesListed)
 }
 
-/** Says why a message of this kind would not reach the person. */
-async function findObstacle(
-  cluster: Cluster,
-  person: PersonView | undefined,
-  { at, bookId, kind }: Due,
-): Promise<Status | undefined> {
-  if (person?.email === undefined) return 'no_address'
-  if (!(await mayLeaveSale(cluster, bookId, person))) return 'practice'
-  if (person.isAddressRefused && stopsAfterRefusal(kind) && at >= (person.bouncedAtMs ?? 0)) return 'failed'
-  // An invitation is refused while there is an obstacle, so a listed one had none.
-  const obstacle = kind === 'INVITATION' ? undefined : findMailObstacle(person, kind)
-  return obstacle === 'removed' ? 'no_address' : obstacle
+/** A document can be sent several times, so a record belongs to the latest such message before it. `due` is newest first. */
+function findRecorded(
+  due: readonly Due[],
+  { about, atMs, isText, kind, seq }: MessageRecord,
+): Due | undefined {
+  const alike = due.filter((one) => !isText && one.kind === kind && one.about === about && one.seq === seq)
+  // The record's time may come from the clock of another group.
+  return alike.find(({ at }) => at <= atMs) ?? alike.at(-1)
+}
+
+/** The other messages that the rules for independent sellers dropped. They can show who has bid. */
+async function listDrops(
+  { cluster, identity }: Call,
+  records: readonly MessageRecord[],
+): Promise<PersonMessage[]> {
+  if (!seesAllPayers(identity)) return []
+
+  const found: PersonMessage[] = []
+  for (const { about = '', atMs: at, fate: status, isText, kind } of records) {
+    if (!isMailKind(kind) || (status !== 'seller_not_chosen' && status !== 'seller_limit')) continue
+    const bookId = findHomeId(about)
+    const title = await readTitle(cluster, bookId)
+    found.push({ kind, at, bookId, ...(title && { title }), ...(isText && { byText: isText }), status })
+  }
+  return found
+}
+
+async function readTitle(cluster: Cluster, homeId: string): Promise<string | undefined> {
+  const sale = await cluster.read(reads.sale, { saleId: homeId as SaleId })
+  return sale?.terms.title ?? (await cluster.read(reads.auction, { auctionId: homeId as AuctionId }))?.title
 }
 
 /** A failure names only a kind and a person, so it is matched with the latest such message before it. `due` is newest first. */
@@ -132,24 +157,26 @@ export async function listPersonMessages(
   const resolved = await resolvePerson(cluster, params['id'] as SubjectId)
   const [person] = await readPeople(cluster, [resolved.id])
   const due = await listDue(call, resolved, person)
-  if (due.length === 0) return []
+  const isRecording = await isFeatureOn(cluster, 'recorded_messages')
+  const records = isRecording ? await cluster.read(reads.messageRecords, { buyerId: resolved.id }) : []
+  // Records come oldest first, so the latest fate of a message stays.
+  const fates = new Map(records.map((record) => [findRecorded(due, record), record.fate]))
 
-  const failures = (await delivery?.listFailures())?.filter(({ buyerId }) => resolved.has(buyerId))
-  const failed = matchFailures(due, failures ?? [])
+  const failures = due.length === 0 ? [] : await delivery?.listFailures()
+  const failed = matchFailures(due, failures?.filter(({ buyerId }) => resolved.has(buyerId)) ?? [])
 
-  async function findStatus(message: Due): Promise<Status> {
-    if (message.kind === 'INVITATION' && mayReceiveTexts(person)) return failed.get(message) ?? 'queued'
-    if (delivery === undefined) return 'no_mail'
-    const obstacle = failed.get(message) ?? (await findObstacle(cluster, person, message))
-    if (obstacle !== undefined) return obstacle
-    if (message.lackedAddress) return 'address_added'
-    return message.at >= (delivery.pausedSinceMs ?? Number.POSITIVE_INFINITY) ? 'waiting' : 'queued'
+  function findStatus(message: Due): Status {
+    // A payer without a record has neither an address nor a place for a fate.
+    const fate = failed.get(message) ?? fates.get(message) ?? (person ? 'not_recorded' : 'no_address')
+    const isPaused = message.at >= (delivery?.pausedSinceMs ?? Number.POSITIVE_INFINITY)
+    return fate === 'queued' && isPaused ? 'waiting' : fate
   }
 
-  return await Promise.all(
-    due.map(async (message) => {
-      const { lackedAddress: _, ...shown } = message
-      return { ...shown, status: await findStatus(message) }
-    }),
-  )
+  const listed = due.map((message) => {
+    const { about: _about, seq: _seq, ...shown } = message
+    return { ...shown, status: findStatus(message) }
+  })
+  const unlisted = records.filter((record) => findRecorded(due, record) === undefined)
+  const drops = await listDrops(call, unlisted)
+  return [...listed, ...drops].sort((one, other) => other.at - one.at).slice(0, messagesListed)
 }

@@ -31,6 +31,7 @@ import type { MailLinks } from './mail-links.ts'
 import { listPersonMessages } from './person-messages.ts'
 import { readMailProgress } from './progress.ts'
 import type { RetryAllMail } from './retry-all.ts'
+import { markOperatorsMail } from './seller-notices.ts'
 
 const failuresListed = 100
 export const mailNotSetUp =
@@ -194,6 +195,7 @@ async function invite(
     serverId: config.serverId as ServerId,
     buyerId,
     ...(saleId !== undefined && { about: saleId }),
+    ...(await markOperatorsMail(call)),
   })
   if (!reply.ok) return rejectionAnswer(reply)
   // An invited guest must still exist on the day of the sale.

@@ -1,12 +1,15 @@
 /** Decides whom the house writes to about an independent seller's sale. Source: docs/internals/spec.md SHARE1, SHARE2. */
 import { memoize } from 'es-toolkit'
-import type { SaleId } from '../../../protocol/ids.ts'
+import type { GroupId, SaleId } from '../../../protocol/ids.ts'
 import type { NoticeSeller } from '../../../protocol/office/mail.ts'
-import { followsOwnAct, type MailKind, mayNeedCorrection } from '../../../protocol/office/mail-kinds.ts'
+import { type MailKind, messageRules } from '../../../protocol/office/mail-kinds.ts'
 import { isUnvouched } from '../../../protocol/sales/seller-standing.ts'
 import { type Cluster, type PersonView, reads } from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
 import { findHomeId } from '../../engine/auth/link-scope.ts'
 import { isOutside } from '../../engine/auth/outside.ts'
+import { identityOf } from '../../engine/http/call-parts.ts'
+import type { Call } from '../../engine/http/route.ts'
 import type { OutboxFacts } from '../../engine/jobs/outbox-facts.ts'
 import { readListing, readStanding } from '../directory/seller-standings.ts'
 
@@ -41,16 +44,28 @@ export async function findIndependentSeller(
   return await find(findHomeId(about))
 }
 
+/** Part of a command that queues mail in this group. The rules for sellers leave alone what an operator sends. */
+export async function markOperatorsMail(
+  call: Call,
+  groupId?: GroupId,
+): Promise<{ readonly isByOperator?: true }> {
+  const isOperator = identityOf(call).roles.includes('operator')
+  return isOperator && (await isFeatureOn(call.cluster, 'recorded_messages', groupId))
+    ? { isByOperator: true }
+    : {}
+}
+
 /** Whether a notice about an independent seller's sale may go to this person. Rejects with `ClusterError`. */
 export async function hasChosenSeller(
   cluster: Cluster,
   { about, kind, seller }: { readonly about: string; readonly kind: MailKind; readonly seller: NoticeSeller },
   person: PersonView | undefined,
 ): Promise<boolean> {
+  const { address, corrects, followsOwnAct } = messageRules[kind]
   // A donor has no record, only an address that the seller typed.
-  if (person === undefined || kind === 'DONOR_THANKS') return false
+  if (person === undefined || address === 'its_own') return false
   if (person.addedBy === seller.id && person.tokensValidAfterMs === 0) return false
-  if (followsOwnAct(kind) || mayNeedCorrection(kind)) return true
+  if (followsOwnAct || corrects === 'standing') return true
 
   // A paddle that the seller gave to a bare id discloses nothing else.
   const paddle = await cluster.read(reads.paddle, {

@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { PeopleBody } from '../../../protocol/office/guests.ts'
 import type { PersonMessagesBody, PersonOverviewBody } from '../../../protocol/office/person-overview.ts'
+import { until } from '../../../tests/support/processes.ts'
 import { type Gala, Venue } from './identity/testing/venue.ts'
 
 const venue = new Venue()
@@ -17,7 +18,11 @@ const listHoldings = ({ sale }: PersonOverviewBody): string[] =>
   sale?.holdings.map(({ amount, kind }) => `${kind} ${amount}`) ?? []
 
 async function listMessages(token: string, id: string): Promise<string[]> {
-  const { messages } = await venue.must<PersonMessagesBody>(token, `/people/${id}/messages`)
+  const read = async () => (await venue.must<PersonMessagesBody>(token, `/people/${id}/messages`)).messages
+  await until('every fate is recorded', async () =>
+    (await read()).every(({ status }) => status !== 'not_recorded'),
+  )
+  const messages = await read()
   return messages.map(({ amount, kind, status }) => [kind, amount, status].filter(Boolean).join(' '))
 }
 
@@ -142,13 +147,13 @@ test('a bidder without a record has a paddle and bids, and a partner has the sha
   expect((await venue.ask(venue.house.operatorToken, '/people/nobody/overview')).status).toBe(404)
 })
 
-test('a receipt is not called queued because an address was added later', async () => {
+test('NOTICE9 the fate of a message stays when an address is added later', async () => {
   const { ann } = await openGala({})
   const { operatorToken } = venue.house
   expect(await listMessages(operatorToken, ann)).toEqual(['RECEIPT 40000 no_address'])
 
   await venue.operate(`/buyers/${ann}`, { email: 'late@example.org', vouch: true }, 'PATCH')
-  expect(await listMessages(operatorToken, ann)).toEqual(['RECEIPT 40000 address_added'])
+  expect(await listMessages(operatorToken, ann)).toEqual(['RECEIPT 40000 no_address'])
 })
 
 test('the list of people says who has arrived, and whose seat a substitute has taken', async () => {

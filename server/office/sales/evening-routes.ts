@@ -10,15 +10,18 @@ import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/an
 import { actorOf, propose } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
+import { markOperatorsMail } from '../mail/seller-notices.ts'
 import { groupOf } from './routes.ts'
 
 export function eveningHandlers(config: Pick<ServerConfig, 'smtpUrl'>) {
   return {
     showEvening: (_call, _, sale) => show(sale),
-    announceSale: (call, { email: byMail, ...body }, { id: saleId }) =>
-      byMail && config.smtpUrl === undefined
-        ? problemAnswer('field_invalid', { detail: 'email must be false, because e-mail is not set up' })
-        : change(call, { type: 'announce_sale', ...actorOf(call), saleId, byMail, ...body }),
+    async announceSale(call, { email: byMail, ...body }, { id: saleId }) {
+      if (byMail && config.smtpUrl === undefined)
+        return problemAnswer('field_invalid', { detail: 'email must be false, because e-mail is not set up' })
+      const mark = byMail && (await markOperatorsMail(call, groupOf(call.cluster, saleId)))
+      return await change(call, { type: 'announce_sale', ...actorOf(call), saleId, byMail, ...body, ...mark })
+    },
     endAnnouncement: (call, _, { id: saleId }) =>
       change(call, { type: 'end_announcement', ...actorOf(call), saleId }),
     switchProjector: (call, { screen }, { id: saleId }) =>

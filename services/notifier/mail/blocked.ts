@@ -2,15 +2,16 @@
 import { memoize } from 'es-toolkit'
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import type { MailNotice } from '../../../protocol/office/mail.ts'
-import { mayReachBlocked } from '../../../protocol/office/mail-kinds.ts'
+import { messageRules } from '../../../protocol/office/mail-kinds.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import type { MailSource } from './source.ts'
 
-export async function invitesBlocked(
+/** Reads the block only for a kind that it stops as a whole. */
+export async function readBlock(
   source: MailSource,
   { about, kind, recipient }: MailNotice,
 ): Promise<boolean> {
-  return !mayReachBlocked(kind) && (await source.isBlocked(recipient, about))
+  return messageRules[kind].invitesBid === 'always' && (await source.isBlocked(recipient, about))
 }
 
 /** For a message that lists lots. The check reads each sale once. */

@@ -7,25 +7,22 @@ import { createHash } from 'node:crypto'
 import { layOutMail, type MailContent } from '../../../lib/mail/layout.ts'
 import { MailError, RefusedAddressError, UnconfirmedMailError } from '../../../lib/mail/mail-error.ts'
 import type { Mail, Mailer } from '../../../lib/mail/mailer.ts'
-import type { MailPriority } from '../../../lib/mail/send-queue.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
 import type { MailMessage, MailNotice } from '../../../protocol/office/mail.ts'
-import {
-  billingMailKinds,
-  isAlwaysSent,
-  mayReceiveMail,
-  stopsAfterRefusal,
-} from '../../../protocol/office/mail-kinds.ts'
+import { isAlwaysSent, messageRules } from '../../../protocol/office/mail-kinds.ts'
+import type { MessageFate } from '../../../protocol/office/message-fates.ts'
+import { findObstacle, type Obstacle, toFate } from '../../../protocol/office/message-obstacles.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import { BoundedSet } from '../bounded-set.ts'
 import type { Passage } from '../gate.ts'
 import { SellerShares } from '../seller-shares.ts'
 import type { PostFailure, PostResult } from '../webhook.ts'
-import { invitesBlocked } from './blocked.ts'
+import { readBlock } from './blocked.ts'
 import type { DemoInbox } from './demo-inbox.ts'
 import { findNews, type News } from './news.ts'
+import { ReaderLocks } from './reader-locks.ts'
 import { attributeToSeller } from './seller-mail.ts'
 import type { MailHistory, MailSource, MailVerdict, Organisation, Reader } from './source.ts'
 import { writeMail } from './templates.ts'
@@ -68,17 +65,18 @@ const unconfirmed = fail('gone', 'The e-mail address is not confirmed. Confirm i
 const donor: Reader = { name: '', email: '', emailStatus: 'vouched', mailOptOut: false }
 const practiceWords = { en: '[PRACTICE]', es: '[ENSAYO]' }
 
-function choosePriority({ kind }: MailNotice): MailPriority {
-  if (kind === 'NEW_MATCHES') return 'interest'
-  return isAlwaysSent(kind) ? 'billing' : 'notice'
-}
-
 const deriveMessageId = (id: string, { atMs }: MailNotice): string =>
   createHash('sha256').update(`${id} ${atMs}`).digest('hex').slice(0, 32)
 
-function chooseList({ kind }: MailNotice): Mail['list'] {
-  if (kind === 'NEW_MATCHES') return 'interests'
-  return isAlwaysSent(kind) ? undefined : 'notices'
+/** Never rejects, because the attempt has its result already. */
+async function noteFate(source: MailSource, notice: MailNotice, fate: MessageFate): Promise<void> {
+  if (messageRules[notice.kind].isRecorded) await source.noteFate(notice, fate, 'mail').catch(() => undefined)
+}
+
+/** Ends a message that has met an obstacle since it was queued. */
+async function giveUp(source: MailSource, notice: MailNotice, obstacle: Obstacle): Promise<PostResult> {
+  await noteFate(source, notice, toFate(obstacle))
+  return obstacle === 'unverified' && isAlwaysSent(notice.kind) ? unconfirmed : obsolete
 }
 
 /** The person may have another address by now, of which the verdict says nothing. Never rejects. */
@@ -94,6 +92,13 @@ async function noteVerdict(
 
 type Signals = Pick<Passage, 'stop' | 'recall' | 'isOwned' | 'isRequeued'>
 
+interface Attempt extends Signals {
+  /** An operator retries a dead letter. That is not limited to a seller's share, and also goes to a refused address. */
+  readonly isRetry: boolean
+  /** Called once the message has a connection, before it is written. */
+  onTurn(): Promise<void>
+}
+
 interface Written {
   readonly mail: Mail
   /** The previous message to this reader was refused. */
@@ -107,6 +112,7 @@ export class MailChannel {
   readonly #putBack = new BoundedSet(putBackCounted)
   readonly #retried = new Map<string, RetriedMail>()
   readonly #shares: SellerShares
+  readonly #readers = new ReaderLocks()
 
   constructor(parts: ChannelParts) {
     this.#parts = parts
@@ -144,7 +150,7 @@ export class MailChannel {
       const { id, data } = JSON.parse(body) as MailMessage['event']
       if (mailer === undefined) return await this.#keepInInbox(source, id, data)
 
-      const priority = choosePriority(data)
+      const { priority } = messageRules[data.kind]
       const delay = mailer.queue.explainDelay(priority)
       if (!mayWait && delay !== undefined) return fail('held', delay)
       if (mailer.queue.countWaiting(priority) >= waitingForConnection) {
@@ -153,7 +159,13 @@ export class MailChannel {
         return { ok: false, failure: 'held', detail, retryAfterMs: putBackMs }
       }
       this.#putBack.delete(id)
-      const result = await this.#attempt(mailer, priority, source, { id, data }, signals, !mayWait)
+
+      let release = (): void => undefined
+      const onTurn = async (): Promise<void> => {
+        release = await this.#readers.acquire(data)
+      }
+      const attempt = { ...signals, isRetry: !mayWait || signals.isRequeued === true, onTurn }
+      const result = await this.#attempt(mailer, source, { id, data }, attempt).finally(() => release())
       if (!result.ok && (result.failure === 'status' || result.failure === 'network'))
         this.#noteRetry({ id, kind: data.kind, recipient: data.recipient, reason: result.detail })
       return result
@@ -175,14 +187,11 @@ export class MailChannel {
     return { ok: true, status: 250 }
   }
 
-  /** An operator's retry, `isByHand`, is not limited to the seller's share. */
   async #attempt(
     mailer: Mailer,
-    priority: MailPriority,
     source: MailSource,
     { id, data: notice }: Pick<MailMessage['event'], 'id' | 'data'>,
-    { isOwned, isRequeued = false, recall, stop }: Signals,
-    isByHand: boolean,
+    { isOwned, isRetry, onTurn, recall, stop }: Attempt,
   ): Promise<PostResult> {
     const { clock } = this.#parts
     let written = obsolete as Written | PostResult
@@ -190,11 +199,12 @@ export class MailChannel {
     let hasTurn = false
     const write = async (): Promise<Mail | undefined> => {
       hasTurn = true
+      await onTurn()
       startedMs = clock.monotonicMs()
-      written = await this.#write(source, id, notice, isByHand || isRequeued)
-      if ('mail' in written && !isByHand) {
-        const overShare = this.#shares.explainRefusal(notice, mailer.queue.quota?.limit, written.mail.draft)
-        if (overShare !== undefined) written = fail('gone', overShare)
+      written = await this.#write(source, id, notice, isRetry)
+      if ('mail' in written && !isRetry) {
+        const outgoing = { notice, dailyLimit: mailer.queue.quota?.limit, draft: written.mail.draft }
+        written = (await this.#shares.enforce(source, { ...outgoing, channel: 'mail' })) ?? written
       }
       if (isOwned?.() === false) written = fail('deferred', 'Another member may be sending this message.')
       return 'mail' in written ? written.mail : undefined
@@ -204,7 +214,7 @@ export class MailChannel {
       tookMs: Math.round(clock.monotonicMs() - startedMs),
     })
     try {
-      await mailer.sendInTurn(priority, write, stop, recall)
+      await mailer.sendInTurn(messageRules[notice.kind].priority, write, stop, recall)
     } catch (error) {
       if (!(error instanceof MailError)) throw error
       // Staff decide whether to send it again.
@@ -215,13 +225,17 @@ export class MailChannel {
       const { message: detail, problem, retryable, status } = error
       if (problem !== undefined) return timed(fail('held', detail))
       const verdict = error instanceof RefusedAddressError ? 'address_refused' : 'message_refused'
-      if (!retryable && 'mail' in written) await noteVerdict(source, notice, written.mail, verdict)
+      if (!retryable && 'mail' in written) {
+        await noteVerdict(source, notice, written.mail, verdict)
+        await noteFate(source, notice, 'failed')
+      }
       if (status === undefined) return timed(fail(retryable ? 'network' : 'gone', detail))
       return timed({ ok: false, failure: retryable ? 'status' : 'gone', detail, status })
     }
     if (!('mail' in written)) return timed(written)
     this.#shares.noteSent(notice, mailer.queue.quota?.limit, written.mail.draft)
     await this.#noteSent(source, notice, written)
+    if (isRetry) await noteFate(source, notice, 'queued')
     return timed({ ok: true, status: 250 })
   }
 
@@ -235,12 +249,12 @@ export class MailChannel {
       await source.noteHistory(notice.recipient, written.remember(clock.nowMs())).catch(() => undefined)
   }
 
-  /** Returns the message, or the reason not to send one now. A dead letter that staff retry also goes to a refused address. */
+  /** Returns the message, or the reason not to send one now. */
   async #write(
     source: MailSource,
     id: string,
     notice: MailNotice,
-    isRetriedByStaff: boolean,
+    isRetry: boolean,
   ): Promise<Written | PostResult> {
     await source.refresh()
     if (notice.kind === 'ACCOUNT_WARNING') {
@@ -249,9 +263,9 @@ export class MailChannel {
       const hasBounced = (await source.readPerson(notice.recipient))?.bouncedAtMs !== undefined
       return { mail: { ...mail, id: deriveMessageId(id, notice) }, hasBounced, remember: undefined }
     }
-    if (await invitesBlocked(source, notice)) return obsolete
 
-    const isBilling = billingMailKinds.some((kind) => kind === notice.kind)
+    const { address, list, topic } = messageRules[notice.kind]
+    const isBilling = topic === 'document' || topic === 'letter'
     const found = isBilling ? undefined : await findNews(source, notice, this.#parts.clock.nowMs())
     if (found === undefined && !isBilling) return obsolete
     if (found !== undefined && 'waitMs' in found) {
@@ -259,10 +273,12 @@ export class MailChannel {
       return { ok: false, failure: 'deferred', detail, retryAfterMs: found.waitMs }
     }
     const organisation = await source.readOrganisation()
-    const reader = notice.kind === 'DONOR_THANKS' ? donor : await source.readPerson(notice.recipient)
-    if (reader?.email === undefined || !mayReceiveMail(reader, notice.kind))
-      return isAlwaysSent(notice.kind) && reader?.emailStatus === 'unverified' ? unconfirmed : obsolete
-    if (reader.isAddressRefused && stopsAfterRefusal(notice.kind) && !isRetriedByStaff) return obsolete
+    const isBlocked = await readBlock(source, notice)
+    const reader = address === 'its_own' ? donor : await source.readPerson(notice.recipient)
+    const obstacle = findObstacle(notice.kind, 'mail', reader, { isBlocked, isRetry })
+    if (obstacle !== undefined || reader?.email === undefined)
+      return await giveUp(source, notice, obstacle ?? 'no_address')
+
     const drafted =
       found === undefined
         ? await this.#writeBillingMail(source, notice, reader, organisation)
@@ -282,7 +298,7 @@ export class MailChannel {
       ...(isPractice(notice.about ?? '') && {
         subject: `${practiceWords[content.language]} ${content.subject}`,
       }),
-      list: chooseList(notice),
+      list: list === 'none' ? undefined : list,
       replyTo: organisation.contactEmail,
       fromName: organisation.organisationName,
       id: deriveMessageId(id, notice),

@@ -167,6 +167,7 @@ function writeCorrection(news: MatchNews, change: SaleChange, writer: Writer): L
       ...(inSale ? [words.earlier(isolate(inSale.title))] : []),
       explainSaleChange(change, language),
       ...writeSaleFacts(news, writer),
+      ...writeEntries(news, writer),
       writeButton(told?.facts?.end === undefined ? inSale : undefined, writer),
       words.stop,
     ],

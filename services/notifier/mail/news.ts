@@ -10,7 +10,7 @@ import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import type { NextStep } from '../../../protocol/office/billing/next-step.ts'
 import type { NewClose } from '../../../protocol/office/mail.ts'
 import { lotsRememberedByMail, type MailNotice } from '../../../protocol/office/mail.ts'
-import { isCallNotice, isLinkMail } from '../../../protocol/office/mail-kinds.ts'
+import { isCallNotice, isLinkMail, messageRules } from '../../../protocol/office/mail-kinds.ts'
 import { billOf } from '../../../protocol/sales/charges.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
@@ -19,7 +19,7 @@ import { type CallNews, findCallNews } from './calls.ts'
 import { belongsIn, type ClosingNews, findClosingNews, forgetMovedCloses, sortByClose } from './closing.ts'
 import { findMatchNews, type MatchNews } from './matches.ts'
 import type { InvitationDetails, Lot, MailHistory, MailSource, OwnBid, Sale } from './source.ts'
-import { addTold, findStandingNews, isStandingNotice, type StandingNews } from './standing.ts'
+import { addTold, findStandingNews, type StandingNews } from './standing.ts'
 
 export const outbidPaceMs = 60_000
 /** Allowance for the difference between the clocks of two Raft groups. */
@@ -62,9 +62,10 @@ export async function findNews(source: MailSource, notice: MailNotice, nowMs: nu
   if (kind === 'OUTBID') return await findOutbid(source, notice, nowMs)
   if (kind === 'CLOSING_SOON') return await findClosingNews(source, notice, nowMs)
   if (isCallNotice(kind)) return await findCallNews(source, notice)
-  if (kind === 'NEW_MATCHES') return await findMatchNews(source, notice, nowMs)
+  if (kind === 'NEW_MATCHES' || kind === 'MATCHES_CORRECTED')
+    return await findMatchNews(source, notice, nowMs)
   if (notice.newClose !== undefined) return await findNewClose(source, notice, notice.newClose, nowMs)
-  if (isStandingNotice(notice)) {
+  if (messageRules[kind].topic === 'standing') {
     const found = await findStandingNews(source, notice)
     return found === 'outbid' ? await findOutbid(source, notice, nowMs) : found
   }

@@ -10,6 +10,7 @@ import type { AccountChange } from '../../../protocol/office/account-warnings.ts
 import type { NextStep } from '../../../protocol/office/billing/next-step.ts'
 import type { MailNotice, ToldClose } from '../../../protocol/office/mail.ts'
 import type { MatchNotice, NoticeChannel, ToldMatches } from '../../../protocol/office/match-notices.ts'
+import type { MessageFate } from '../../../protocol/office/message-fates.ts'
 import type { Charges } from '../../../protocol/sales/charges.ts'
 import type { SaleCloses, SaleMode } from '../../../protocol/sales/sale-modes.ts'
 
@@ -208,13 +209,15 @@ export interface MailSource {
   isSummarised(notice: MailNotice): Promise<boolean>
   /** What the recipient of a notice about a win does next. `undefined` if they have no bill. */
   readNextStep(notice: Pick<MailNotice, 'about' | 'payUrl' | 'recipient'>): Promise<NextStep | undefined>
-  /** Writes the message for one of `billingMailKinds`. `undefined`: there is nothing to send any more. */
+  /** Writes the message of a kind whose topic is `document` or `letter`. `undefined`: there is nothing to send any more. */
   writeBillingMail(notice: MailNotice, parts: LetterParts): Promise<Letter | undefined>
   readHistory(buyerId: SubjectId): Promise<{ readonly history: MailHistory; readonly groupTimeMs: number }>
   listWarnings(buyerId: SubjectId): Promise<readonly WaitingWarning[]>
   forgetWarning(buyerId: SubjectId, position: number): Promise<void>
   /** Records whether the mail server refused the latest message to this person for good. */
   noteBounce?(buyerId: SubjectId, verdict: MailVerdict): Promise<void>
+  /** Records a message's fate for its reader's page. Returns false until an upgrade has finished. */
+  noteFate(notice: MailNotice, fate: MessageFate, channel: 'mail' | 'text'): Promise<boolean>
   /** Replaces the parts of the history that are present. */
   noteHistory(buyerId: SubjectId, history: MailHistory): Promise<void>
 }

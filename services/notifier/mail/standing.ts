@@ -26,10 +26,6 @@ export type StandingNews =
     }
   | { readonly kind: 'LEADING' | 'LOST' | 'WITHDRAWN' | 'REPLACED'; readonly lot: Lot }
 
-const kinds = ['STANDING_CHANGED', 'LOT_WITHDRAWN', 'LOT_REOPENED', 'WIN_UNDONE', 'BIDS_REMOVED']
-
-export const isStandingNotice = ({ kind }: MailNotice): boolean => kinds.includes(kind)
-
 /** The history's standings, with these in place of earlier ones for the same lots. */
 export function addTold({ standings = [] }: MailHistory, added: readonly ToldStanding[]): ToldStanding[] {
   const others = standings.filter((one) => added.every(({ auctionId }) => auctionId !== one.auctionId))

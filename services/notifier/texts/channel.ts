@@ -11,20 +11,16 @@ import { divideDailyLimit, measureCarryMs, sendText } from '../../../lib/texts/s
 import { findTextAccount, type TextAccount, type TextConfig } from '../../../lib/texts/settings.ts'
 import { type TextFailure, type TwilioApi, twilioApi } from '../../../lib/texts/twilio.ts'
 import type { MailMessage, MailNotice } from '../../../protocol/office/mail.ts'
-import {
-  isGeneralCause,
-  resendDelaysMs,
-  textCauses,
-  wantsTexts,
-} from '../../../protocol/office/text-kinds.ts'
+import { findObstacle } from '../../../protocol/office/message-obstacles.ts'
+import { isGeneralCause, resendDelaysMs, textCauses } from '../../../protocol/office/text-kinds.ts'
 import type { Passage } from '../gate.ts'
-import { invitesBlocked } from '../mail/blocked.ts'
+import { readBlock } from '../mail/blocked.ts'
 import { SellerShares } from '../seller-shares.ts'
 import type { PostResult } from '../webhook.ts'
 import { findTextNews, type Sources, summariseText, type TextNews } from './news.ts'
 import { ReportPoller } from './report-poller.ts'
 import { SenderQueue } from './sender-queue.ts'
-import type { AcceptedText, TextHistory, TextSource } from './source.ts'
+import type { AcceptedText, TextHistory } from './source.ts'
 import { writeText } from './wording.ts'
 
 /** The delay after each attempt whose response was lost. Each could be one more copy on the phone, which only money is worth. */
@@ -147,8 +143,7 @@ export class TextChannel {
     this.#busy.add(recipient)
     try {
       const written = await this.#write(sources, notice)
-      const result =
-        'body' in written ? await this.#post(sources.texts, id, notice, written, signals) : written
+      const result = 'body' in written ? await this.#post(sources, id, notice, written, signals) : written
 
       // A text that may have arrived must be corrected later too.
       const uncertain = !result.ok && result.failure === 'obsolete' && this.#uncertain.get(id)
@@ -172,10 +167,13 @@ export class TextChannel {
     const { mail, texts } = sources
     await mail.refresh()
     const reader = await mail.readPerson(notice.recipient)
-    if (reader?.mobile === undefined || !wantsTexts(reader)) return drop('This person gets no texts.')
-    if (await invitesBlocked(mail, notice)) return drop('This person is blocked from bidding.')
-    // Carriers can be wrong about that, so news of a bid is still worth an attempt.
-    if (notice.kind === 'INVITATION' && reader.mobile.failure === 'number') return drop(textCauses.number)
+    const circumstances = {
+      isBlocked: await readBlock(mail, notice),
+      hasNewClose: notice.newClose !== undefined,
+    }
+    const obstacle = findObstacle(notice.kind, 'text', reader, circumstances)
+    if (obstacle !== undefined || reader?.mobile === undefined)
+      return drop(`This person gets no such text: ${obstacle}.`)
 
     const phone = await texts.readHistory(notice.recipient)
     const found = await findTextNews(sources, notice, phone, this.#parts.clock.nowMs())
@@ -196,7 +194,7 @@ export class TextChannel {
   }
 
   async #post(
-    source: TextSource,
+    { mail, texts: source }: Sources,
     id: string,
     notice: MailNotice,
     written: WrittenText,
@@ -215,11 +213,8 @@ export class TextChannel {
     }
 
     const alertsPerDay = divideDailyLimit(account).alerts
-    const overShare = this.#shares.explainRefusal(notice, alertsPerDay)
-    if (overShare !== undefined) {
-      logger.warn('text_not_sent', { reason: overShare })
-      return drop(overShare)
-    }
+    const overShare = await this.#shares.enforce(mail, { notice, channel: 'text', dailyLimit: alertsPerDay })
+    if (overShare !== undefined) return overShare
 
     // A text that a limit refuses takes none of the sender's time.
     const post: TwilioApi['postText'] = (...request) => {

@@ -128,6 +128,8 @@ export interface OutboxFacts {
   readonly price: number | undefined
   /** The trace context of the request that caused the notification, if that request is traced. */
   readonly trace?: string | undefined
+  /** An operator asked for this message. Needs the feature `recorded_messages`. */
+  readonly isByOperator?: true | undefined
 }
 
 /** What domains need of the outbox (outbox.ts). */

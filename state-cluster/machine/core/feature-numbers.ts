@@ -128,4 +128,6 @@ export const featureNumbers = {
   paused_webhooks: 58,
   /** FIX, the trading page and the command line each have a trading session of their own, above those of programs. */
   client_sessions: 59,
+  /** A person's record has the fate of their messages, an operator's mail is marked, and corrections pass waiting notices of interests. */
+  recorded_messages: 60,
 } as const satisfies Readonly<Record<string, number>>

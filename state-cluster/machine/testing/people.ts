@@ -159,6 +159,11 @@ export class PeopleStream {
       { type: 'merge_records', fromId: buyerId, intoId: random.pick(ids), prefersFrom: false, warns },
       { type: 'forget_warning', buyerId, position: random.below(8) },
       { type: 'note_bounce', buyerId, hasBounced: true, ofAddress: true },
+      {
+        type: 'note_messages',
+        notes: [{ buyerId, message: { kind: 'INVOICE', atMs: 1, fate: 'unverified' } }],
+        replaces: false,
+      },
     ])
   }
 

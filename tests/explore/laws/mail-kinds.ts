@@ -43,7 +43,7 @@ const kinds = {
   closing: { subject: /^(Closing soon|New closing time)/, states: [lotLink, close] },
   call: { subject: /^(The sale has started|Coming up|Being sold now): /, states: [lotLink] },
   matches: { subject: /^New for you: | match(es)? your interests/, states: [lotLink] },
-  saleChange: { subject: /^(New date|New place|Going ahead): /, states: [saleLink] },
+  saleChange: { subject: /^(New date|New place|Going ahead|Closing earlier): /, states: [saleLink] },
   saleEnd: { subject: /^(Called off|Ended early): /, states: [] },
   invoice: {
     subject: /^(Invoice|Correction to invoice|Please pay invoice) /,

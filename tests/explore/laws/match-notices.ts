@@ -30,7 +30,7 @@ export const hasRunningLot = (view: View, saleId: string): boolean =>
 
 function classify(heading: string): Notice['says'] {
   if (/^(Called off|Ended early): /.test(heading)) return 'end'
-  return /^(New date|New place|Going ahead): /.test(heading) ? 'change' : 'matches'
+  return /^(New date|New place|Going ahead|Closing earlier): /.test(heading) ? 'change' : 'matches'
 }
 
 /** The news of an end links to no sale, and a copy has the title of its original. Late news is of a sale that had ended before. */

@@ -45,6 +45,7 @@ const unsimulated = [
   'note_erased',
   'set_standing_exemptions',
   'note_bounce',
+  'note_messages',
   'forget_warning',
   'allow_texts',
   'end_texts',

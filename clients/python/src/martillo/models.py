@@ -3133,7 +3133,8 @@ ShowPersonResponse = TypedDict("ShowPersonResponse", {
 })
 
 _ListPersonMessagesResponse_messages = TypedDict("_ListPersonMessagesResponse_messages", {
-    "kind": "Literal['INVITATION', 'INVOICE', 'RECEIPT', 'REMINDER', 'THANKS', 'STATEMENT']",
+    "kind": "Literal['INVITATION', 'PADDLE_APPROVED', 'OUTBID', 'CLOSING_SOON', 'SALE_STARTED', 'LOT_COMING_UP', 'NEW_MATCHES', 'MATCHES_CORRECTED', 'WON_AUCTION', 'WIN_UNDONE', 'WIN_REPRICED', 'BIDS_REMOVED', 'LOT_CORRECTED', 'CONDITIONS_CORRECTED', 'LOT_WITHDRAWN', 'LOT_REOPENED', 'STANDING_CHANGED', 'SALE_RESCHEDULED', 'COLLECTION_CHANGED', 'PADDLE_SHARED', 'PADDLE_UNSHARED', 'PADDLE_SWAPPED', 'ACCOUNT_WARNING', 'INVOICE', 'OFFER', 'STATEMENT', 'RECEIPT', 'REMINDER', 'THANKS', 'DONOR_THANKS', 'ANNOUNCEMENT', 'SECTION_WON']",
+    "byText": "NotRequired[Literal[True]]",
     "at": "int",
     "bookId": "NotRequired[str]",
     "title": "NotRequired[str]",
@@ -3141,7 +3142,7 @@ _ListPersonMessagesResponse_messages = TypedDict("_ListPersonMessagesResponse_me
     "number": "NotRequired[str]",
     "amount": "NotRequired[int]",
     "currency": "NotRequired[str]",
-    "status": "Literal['queued', 'waiting', 'failed', 'address_added', 'no_mail', 'no_address', 'unverified', 'unsubscribed', 'practice']",
+    "status": "Literal['queued', 'failed', 'no_mail', 'no_address', 'unverified', 'unsubscribed', 'practice', 'address_refused', 'blocked', 'seller_not_chosen', 'seller_limit', 'waiting', 'not_recorded']",
 })
 
 ListPersonMessagesResponse = TypedDict("ListPersonMessagesResponse", {

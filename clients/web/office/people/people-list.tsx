@@ -66,7 +66,7 @@ export function describeMail({
     bouncedAt === undefined
       ? invitedAt !== undefined && (email === undefined ? t`Invited by text` : t`Invited by e-mail`)
       : t`E-mail bounced: check the address`,
-    addressRefused && t`Alerts and news by e-mail have stopped`,
+    addressRefused && t`News by e-mail has stopped`,
     texts === 'failing' && t`The latest text did not arrive`,
   ]
   return notes.filter(Boolean).join(' · ')

@@ -10,20 +10,18 @@ import { Loaded } from '../../base/ui/load.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
 import { momentInWords } from '../../base/words.ts'
 import { Panel } from '../../staff/parts.tsx'
+import { kindWords } from '../message-words.ts'
 import type { Profile } from './profile.ts'
-
-const kindWords: Readonly<Record<Exclude<PersonMessage['kind'], 'INVOICE' | 'RECEIPT'>, string>> = {
-  INVITATION: t`Invitation`,
-  REMINDER: t`Payment reminder`,
-  THANKS: t`Thank-you letter`,
-  STATEMENT: t`Consignor’s statement`,
-}
 
 const statusWords: Readonly<Record<PersonMessage['status'], string>> = {
   queued: t`Queued, and no failure is known`,
   waiting: t`Not sent yet. Martillo keeps trying`,
   failed: t`Not delivered. Check the address`,
-  address_added: t`May not have been sent: the invoice had no e-mail address`,
+  not_recorded: t`Not recorded`,
+  address_refused: t`Not sent: the mail server had refused this address`,
+  blocked: t`Not sent: blocked from bidding`,
+  seller_not_chosen: t`Not sent: this person has not chosen to hear from the independent seller`,
+  seller_limit: t`Not sent: the independent seller had reached their limit of messages`,
   no_mail: t`Not sent: e-mail is not set up`,
   no_address: t`Not sent: no e-mail address`,
   unverified: t`Not sent: the address is not confirmed`,
@@ -31,9 +29,11 @@ const statusWords: Readonly<Record<PersonMessage['status'], string>> = {
   practice: t`Not sent: this is a practice sale`,
 }
 
-function nameMessage({ amount, currency, kind, number = '' }: PersonMessage): string {
+function nameMessage({ amount, byText, currency, invoiceId, kind, number = '' }: PersonMessage): string {
+  const name = kindWords[kind] ?? kind
+  if (byText) return t`${name}, by text`
+  if (invoiceId === undefined) return name
   if (kind === 'INVOICE') return t`Invoice ${number}`
-  if (kind !== 'RECEIPT') return kindWords[kind]
   return amount === undefined || currency === undefined
     ? t`Updated receipt`
     : t`Receipt for ${money(amount, currency)}`
@@ -63,7 +63,9 @@ export function MessagesPanel({ profile }: { readonly profile: Profile }): JSX.E
             </>
           )}
         </p>
-        <p class={status === 'queued' ? 'hint' : 'person-unsent'}>{statusWords[status]}</p>
+        <p class={status === 'queued' || status === 'not_recorded' ? 'hint' : 'person-unsent'}>
+          {statusWords[status]}
+        </p>
       </li>
     )
   }

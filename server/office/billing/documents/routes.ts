@@ -19,6 +19,7 @@ import { type BillingBookView, bookIdOfRecord, reads } from '../../../../state-c
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import { readDefaultCurrency } from '../../../engine/auctions/default-currency.ts'
 import { subjectOf } from '../../../engine/auth/caller.ts'
+import { findHomeId } from '../../../engine/auth/link-scope.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
 import { identityOf, propose } from '../../../engine/http/call-parts.ts'
@@ -27,6 +28,7 @@ import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import type { DebtSources } from '../../directory/debts.ts'
 import type { MailLinks } from '../../mail/mail-links.ts'
 import { mailNotSetUp } from '../../mail/routes.ts'
+import { hasChosenSeller, markOperatorsMail, readSeller } from '../../mail/seller-notices.ts'
 import type { PictureStores } from '../../pictures/open-store.ts'
 import { readHistory, withCustomer } from '../customers/account.ts'
 import { readHeldLots } from '../far-disputes.ts'
@@ -262,18 +264,28 @@ const obstacleWords = {
   unsubscribed: 'this person has unsubscribed from e-mail',
 }
 
+const notChosenWords =
+  "this person has not chosen to hear from the sale's independent seller: an operator can send it, or vouch for the seller"
+
 /** Refuses a message that would be dropped at delivery, so that staff do not believe that it was sent. */
 async function queueMail(
   { config, mailer }: DocumentContext,
-  { cluster }: Call,
+  call: Call,
   kind: 'INVOICE' | 'STATEMENT',
   buyerId: SubjectId,
   about: string,
 ): Promise<HttpAnswer> {
+  const { cluster } = call
   if (mailer === undefined) return refuse(mailNotSetUp)
   const person = await cluster.read(reads.person, { buyerId })
   const obstacle = findMailObstacle(person, kind)
   if (obstacle !== undefined) return refuse(obstacleWords[obstacle])
+
+  const sender = await markOperatorsMail(call)
+  const seller = sender.isByOperator ? undefined : await readSeller(cluster, findHomeId(about))
+  if (seller !== undefined && !(await hasChosenSeller(cluster, { about, kind, seller }, person)))
+    return refuse(notChosenWords)
+
   const refusal = await noteSent(
     cluster,
     bookIdOfRecord(about) ?? about,
@@ -287,6 +299,7 @@ async function queueMail(
     serverId,
     buyerId,
     about,
+    ...sender,
   })
   return reply.ok ? jsonAnswer(200, { queued: true }) : rejectionAnswer(reply)
 }

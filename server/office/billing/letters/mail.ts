@@ -5,7 +5,7 @@ import { addCapped } from '../../../../protocol/money.ts'
 import { isLetterOutdated, splitParagraphs } from '../../../../protocol/office/billing/letter-terms.ts'
 import { writeNextStep } from '../../../../protocol/office/billing/next-step.ts'
 import type { MailNotice } from '../../../../protocol/office/mail.ts'
-import { isLetterMail } from '../../../../protocol/office/mail-kinds.ts'
+import { messageRules } from '../../../../protocol/office/mail-kinds.ts'
 import { formatMoney } from '../../../../protocol/values/local-formats.ts'
 import { type PurchaseView, reads } from '../../../../state-cluster/index.ts'
 import { theServer } from '../../../engine/access/policy.ts'
@@ -20,7 +20,7 @@ import { letterWords } from './words.ts'
 
 /** Returns `undefined` if there is nothing to send any more, as for a reminder of a bill that is paid now. */
 export async function writeBillingMail(parts: MailParts, notice: MailNotice): Promise<Letter | undefined> {
-  if (!isLetterMail(notice.kind)) {
+  if (messageRules[notice.kind].topic !== 'letter') {
     const letter = await writeDocumentMail(parts, notice)
     if (notice.kind !== 'INVOICE') return letter
     return letter

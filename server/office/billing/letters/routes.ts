@@ -29,6 +29,7 @@ import type { Call, Handlers } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import type { MailLinks } from '../../mail/mail-links.ts'
 import { mailNotSetUp } from '../../mail/routes.ts'
+import { markOperatorsMail } from '../../mail/seller-notices.ts'
 import type { Printable } from '../documents/print.ts'
 import { Stationery } from '../documents/stationery.ts'
 import { onBook, proposeToBook, sendToBook } from '../find-book.ts'
@@ -230,6 +231,7 @@ async function send(
     if (refusal !== undefined) return rejectionAnswer(refusal)
   }
   const recordsAmounts = kind !== 'reminder'
+  const mark = await markOperatorsMail(call, cluster.groupOf(book.id as AuctionId))
   let queued = 0
   for (const some of chunk(due, recipientsPerMailing)) {
     const recipients = some.map(({ id }) => id)
@@ -237,6 +239,7 @@ async function send(
     const reply = await proposeToBook(call, {
       type: 'send_letters',
       ...sender,
+      ...mark,
       requestId,
       kind,
       again,

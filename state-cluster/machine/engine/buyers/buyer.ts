@@ -22,6 +22,7 @@ import { type DoorChange, doorChangeCodec } from './door-change.ts'
 import { type Endpoint, endpointCodec } from './endpoint.ts'
 import { type InterestNotices, interestNoticesCodec } from './interests.ts'
 import { type Invitation, invitationCodec, type MailHistory, mailHistoryCodec } from './mail-history.ts'
+import { type MessageRecord, messageRecordCodec } from './message-record.ts'
 import {
   type Mobile,
   mobileCodec,
@@ -76,6 +77,7 @@ const row = record('buyer', {
   isAddressRefused: added(mark),
   warnings: added(list(warningCodec)),
   pausedEndpoint: added(text()),
+  messages: added(list(messageRecordCodec)),
 })
 
 export class Buyer extends Stored {
@@ -120,7 +122,7 @@ export class Buyer extends Stored {
   invitations: readonly Invitation[] | undefined = undefined
   /** When the mail server refused a message to the current address for good. */
   bouncedAtMs: number | undefined = undefined
-  /** That refusal was of the address itself, so optional mail has stopped. */
+  /** That refusal was of the address itself, so news by e-mail has stopped. */
   isAddressRefused: true | undefined = undefined
   /** The real person whom this practice guest copies. */
   copyOf: SubjectId | undefined = undefined
@@ -144,6 +146,8 @@ export class Buyer extends Stored {
   addressAliases: readonly string[] | undefined = undefined
   /** The warnings that have not been mailed yet, with their addresses. Never empty. */
   warnings: readonly Warning[] | undefined = undefined
+  /** The fates of the latest messages, the oldest first. */
+  messages: readonly MessageRecord[] | undefined = undefined
 
   constructor(id: SubjectId, name: string, interests: readonly string[], endpoint: string | undefined) {
     super()

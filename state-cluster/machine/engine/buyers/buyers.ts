@@ -22,6 +22,7 @@ import type { Endpoint } from './endpoint.ts'
 import { InterestIndex, type InterestNotices } from './interests.ts'
 import type { Invitation } from './mail-history.ts'
 import type { Mailboxes } from './mailboxes.ts'
+import type { MessageRecord } from './message-record.ts'
 import { hasSameDigits, type Mobile, NumberIndex, spellsNumber } from './mobile.ts'
 import { changeSeat, type Seat } from './seats.ts'
 import type { Way } from './sign-ins.ts'
@@ -277,6 +278,11 @@ export class Buyers {
     this.changes.touch(buyer)
   }
 
+  setMessages(buyer: Buyer, messages: readonly MessageRecord[]): void {
+    buyer.messages = messages
+    this.changes.touch(buyer)
+  }
+
   setMailOptOut(buyer: Buyer, isOptedOut: boolean): void {
     this.updateContact(buyer, { mailOptOut: isOptedOut || undefined })
   }
@@ -401,6 +407,7 @@ export class Buyers {
       sentTexts: undefined,
       interestNotices: undefined,
       warnings: undefined,
+      messages: undefined,
       pausedEndpoint: undefined,
     })
     this.interests.delete(buyer.id)

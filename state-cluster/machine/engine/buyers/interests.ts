@@ -37,10 +37,11 @@ export const interestNoticesCodec = record('notices of interests', {
 export type InterestNotices = ValueOf<typeof interestNoticesCodec>
 
 /**
- * Notices wait in one queue for mail and one for push. `both` has the notices from before the feature
- * `delivered_notices`, each of which is sent by mail and by push.
+ * Notices wait in one queue for push and two for mail, so that no correction waits behind news for which the quota has no room.
+ * `both` has the notices from before the feature `delivered_notices`, each of which is sent by mail and by push. `mail` has
+ * all of `corrections` and `news`, and is used until the feature `recorded_messages` is on.
  */
-export const noticeLanes = ['both', ...noticeChannels] as const
+const noticeLanes = ['both', 'mail', 'corrections', 'news', 'push'] as const
 export type NoticeLane = (typeof noticeLanes)[number]
 
 export function findNextNotice(
@@ -49,7 +50,12 @@ export function findNextNotice(
 ): DueNotice | undefined {
   if (notices?.isOn !== true) return undefined
   if (lane === 'both') return findNextForBoth(notices)
-  return notices[lane] && findNextOnChannel(notices[lane])
+  if (lane === 'mail' || lane === 'push') return notices[lane] && findNextOnChannel(notices[lane])
+  if (notices.mail === undefined) return undefined
+
+  const isCorrection = lane === 'corrections'
+  const sales = notices.mail.sales.filter(({ told }) => (told !== undefined) === isCorrection)
+  return findNextOnChannel(isCorrection ? { sales } : { ...notices.mail, sales })
 }
 
 function findNextForBoth({ itemsNotice, itemsSinceMs, sales }: InterestNotices): DueNotice | undefined {
@@ -164,6 +170,8 @@ export class InterestIndex {
   readonly due: Readonly<Record<NoticeLane, DueBuyers>> = {
     both: new DueBuyers(),
     mail: new DueBuyers(),
+    corrections: new DueBuyers(),
+    news: new DueBuyers(),
     push: new DueBuyers(),
   }
 

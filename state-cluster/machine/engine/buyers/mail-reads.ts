@@ -32,10 +32,7 @@ const watchersToRemind = readOfGroup({
       for (const buyerId of buyers.watches.watchersAfter(auctionId, undefined, buyers.watches.size)) {
         if (found.length >= limit) return found
         const buyer = buyers.get(buyerId)
-        if (
-          takesMailedAlerts(buyer?.contact) &&
-          !buyer?.mailHistory?.closing?.includes(auctionId)
-        )
+        if (takesMailedAlerts(buyer?.contact) && !buyer?.mailHistory?.closing?.includes(auctionId))
           found.push({ auctionId, buyerId })
       }
     return found

@@ -5,7 +5,7 @@
  * Replies: done; queue_mail also terms_invalid (unknown buyer). Events: none. Neither command holds an address.
  * Source: docs/internals/spec.md OUTBOX9, OUTBOX10.
  */
-import { id, optional, word } from '../../../../lib/wire/codec.ts'
+import { added, id, mark, optional, word } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext, OutboxKind } from '../../core/domain.ts'
@@ -27,13 +27,28 @@ declare module '../../core/domain.ts' {
 /** Queues an entry that only e-mail carries. `through` is the preferred owner. */
 export function queueMailEntry(
   context: ApplyContext,
-  entry: { kind: OutboxKind; recipient: SubjectId; about: string | undefined; through: ServerId },
+  entry: {
+    kind: OutboxKind
+    recipient: SubjectId
+    about: string | undefined
+    through: ServerId
+    isByOperator?: true | undefined
+  },
 ): void {
   const { servers } = context.state
-  const { kind, recipient, about, through } = entry
+  const { kind, recipient, about, through, isByOperator } = entry
   const owner = servers.get(through)?.isLive === true ? through : (servers.leastLoaded()?.id ?? through)
   const auctionId = about as AuctionId | undefined
-  context.queue({ owner, kind, atMs: context.atMs, recipient, auctionId, seq: undefined, price: undefined })
+  context.queue({
+    owner,
+    kind,
+    atMs: context.atMs,
+    recipient,
+    auctionId,
+    seq: undefined,
+    price: undefined,
+    isByOperator,
+  })
 }
 
 const queueMailCommand = declareCommand('queue_mail', 46, {
@@ -43,15 +58,17 @@ const queueMailCommand = declareCommand('queue_mail', 46, {
   buyerId: id<SubjectId>(),
   /** The sale of an invitation or a statement, the lot that closes, the invoice or the offer. It may be in another group. */
   about: optional(id()),
+  isByOperator: added(mark),
 }).as({
+  feature: ({ isByOperator }) => isByOperator && 'recorded_messages',
   mayRepeat: true,
-  run(context, { about, buyerId, kind, serverId }) {
+  run(context, { about, buyerId, isByOperator, kind, serverId }) {
     const { buyers, group } = context.state
     const buyer = buyers.getPresent(buyerId)
     if (buyer === undefined) return refuse('terms_invalid')
     if (kind === 'INVITATION' && group.has('one_account'))
       buyers.noteInvitation(buyer, { atMs: context.atMs, ...(about && { saleId: about as SaleId }) })
-    queueMailEntry(context, { kind, recipient: buyerId, about, through: serverId })
+    queueMailEntry(context, { kind, recipient: buyerId, about, through: serverId, isByOperator })
     return { ok: true, type: 'done' }
   },
 })

@@ -4,7 +4,17 @@
  *
  * Source: docs/internals/spec.md MATCH2, MATCH3.
  */
-import { added, count, id, list, optional, record, type ValueOf, word } from '../../../../lib/wire/codec.ts'
+import {
+  added,
+  count,
+  id,
+  list,
+  mark,
+  optional,
+  record,
+  type ValueOf,
+  word,
+} from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
 
 /** A notice waits this long after its first match, so that it also names the lots that are added with it. */
@@ -18,6 +28,8 @@ export const saleFactsCodec = record('facts of a sale', {
   placeHash: optional(count),
   end: optional(word({ called_off: 1, ended: 2 })),
   nextCloseMs: added(count),
+  /** Needs the feature `recorded_messages`. */
+  hasEarlierLot: added(mark),
 })
 
 const noticeShape = {

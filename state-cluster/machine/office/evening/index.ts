@@ -6,7 +6,7 @@
  * Source: docs/internals/spec.md EVENING1 to EVENING3.
  */
 
-import { count, flag, id, text } from '../../../../lib/wire/codec.ts'
+import { added, count, flag, id, mark, text } from '../../../../lib/wire/codec.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { type ByType, declareCommand, runOnce } from '../../core/command.ts'
 import type { ApplyContext, CommandOf, Domain, Rejected, Reply } from '../../core/domain.ts'
@@ -45,7 +45,9 @@ const announceSaleCommand = declareCommand('announce_sale', 608, {
   forMs: count,
   byMail: flag,
   ...resent,
+  isByOperator: added(mark),
 }).as({
+  feature: ({ isByOperator }) => isByOperator && 'recorded_messages',
   request: runOnce(({ byMail, forMs, saleId, text }) => [saleId, text, forMs, byMail]),
   run: (context, command) => changeEvening(context, command, (sale) => announce(sale, command, context)),
 })
@@ -83,7 +85,7 @@ function announce(
       .filter((paddle) => paddle.person === paddle || !state.group.has('own_records'))
       .map(({ bidderId }) => bidderId)
     const book = state.books.open(saleId, () => headerOfSale(sale))
-    mailAnnouncement(context, book, { subject: shorten(text), text, by }, guests)
+    mailAnnouncement(context, book, { subject: shorten(text), text, by }, guests, command.isByOperator)
   }
   const announcement = { text, atMs, untilMs: atMs + forMs }
   return {

@@ -12,6 +12,7 @@ import { claimRecordCommands } from './claim-record.ts'
 import { addressProved } from './commands.ts'
 import { ErasedPeople, erasedKind } from './erased.ts'
 import { mergeRecordsCommand } from './merge-records.ts'
+import { noteMessagesCommand } from './message-records.ts'
 
 declare module '../../core/domain.ts' {
   interface CommandTypes extends ByType<typeof commands> {}
@@ -70,6 +71,7 @@ const commands = [
   noteErasedCommand,
   noteBounceCommand,
   forgetWarningCommand,
+  noteMessagesCommand,
 ] as const
 
 export const identity: Domain = {

@@ -26,6 +26,7 @@ import { type Seat, storedNotesMax } from '../../engine/buyers/seats.ts'
 import { warningRequest } from '../../engine/buyers/warning.ts'
 import { joinSignIns } from '../../engine/buyers/ways-in.ts'
 import { joinNotices } from '../interests/notices.ts'
+import { addMessageRecords } from './message-records.ts'
 
 /** Records of one person, which limits the work of an erasure and of checking a token. */
 const familyMax = 32
@@ -174,6 +175,7 @@ function moveHistory({ buyers, limits }: DomainState, from: Buyer, into: Buyer):
   if (from.addedBy !== into.addedBy && from.addedBy !== undefined) into.addedBy = undefined
   if ((from.lastSignIn?.atMs ?? 0) > (into.lastSignIn?.atMs ?? 0)) into.lastSignIn = from.lastSignIn
   for (const invitation of from.invitations ?? []) buyers.noteInvitation(into, invitation)
+  addMessageRecords(buyers, into, from.messages ?? [])
   const own = into.endpoints ?? []
   const others = (from.endpoints ?? []).filter((one) => own.every(({ id }) => id !== one.id))
   const endpoints = [...own, ...others].slice(0, limits.endpointsMax)

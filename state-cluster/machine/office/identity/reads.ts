@@ -1,9 +1,11 @@
 /** Reads of merged records, and of the warnings that wait in a record. */
+
 import { added, count, id, list, message, record, text } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { keys, listPeopleKeys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { warningCodec } from '../../engine/buyers/warning.ts'
+import { messageRecords } from './message-records.ts'
 
 const mergesPerRead = 2_000
 const buyerId = id<SubjectId>()
@@ -56,4 +58,4 @@ const warnings = readOfGroup({
   run: ({ state }, args) => state.buyers.getPresent(args.buyerId)?.warnings ?? [],
 })
 
-export const identityReads = { family, merges, warnings }
+export const identityReads = { messageRecords, family, merges, warnings }

@@ -95,7 +95,7 @@ test('MATCH3 the daily notice names an item once, even if it opens later or is e
   expect(deliverItems(house)).toEqual([])
 })
 
-test('MATCH4 a push message is queued while 400 e-mails wait', () => {
+test('MATCH4 a push message and a correction are queued while 400 e-mails wait', () => {
   const house = openHouse()
   const buyerIds = Array.from({ length: 500 }, (_, index) => `buyer-${index}` as SubjectId)
   for (const buyerId of buyerIds) subscribe(house, buyerId)
@@ -109,6 +109,10 @@ test('MATCH4 a push message is queued while 400 e-mails wait', () => {
   house.ask({ type: 'set_interest_notices', buyerId: pia, isOn: true })
   noteNews(house, { saleId: spring, buyerIds: [pia] })
   expect(queueAfter(house, 3_000, 'MATCH_PUSH')).toBe(1)
+
+  house.ask({ type: 'note_told', buyerId: ada, channel: 'mail', saleId: spring, facts: {} })
+  house.ask({ type: 'note_sale_change', buyerIds: [ada], saleId: spring })
+  expect(queueAfter(house.restart(), 3_000, 'MATCH_CORRECTION')).toBe(1)
 
   // No other entry about the sale waits for these.
   expect(house.state.outbox.listPositionsAbout(spring as string as AuctionId).next().done).toBe(true)

@@ -15,10 +15,11 @@ import type { SaleId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext, DomainState, Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
-import { findNextNotice, type NoticeLane, noticeLanes } from '../../engine/buyers/interests.ts'
+import { findNextNotice, type NoticeLane } from '../../engine/buyers/interests.ts'
 import { queueMailEntry } from '../../engine/buyers/mail.ts'
 import { buyersPerCommandMax, channelCommands, setChannel } from './channel-commands.ts'
 import { markQueuedOnChannel, noNotices } from './channel-notices.ts'
+import { earlierLanes } from './earlier-lanes.ts'
 import { addMatch, dropWaiting, isNews, markQueued } from './notices.ts'
 
 /** Notices of a lane in the outbox at a time. It is below the publisher's window, and enough to keep a mail server busy. */
@@ -26,7 +27,16 @@ const queuedNoticesMax = 400
 
 const done: Reply = { ok: true, type: 'done' }
 
-const kindsByLane = { both: 'NEW_MATCHES', mail: 'MATCH_MAIL', push: 'MATCH_PUSH' } as const
+const kindsByLane = {
+  both: 'NEW_MATCHES',
+  mail: 'MATCH_MAIL',
+  corrections: 'MATCH_CORRECTION',
+  news: 'MATCH_MAIL',
+  push: 'MATCH_PUSH',
+} as const
+
+export const listLanes = ({ group }: DomainState): readonly NoticeLane[] =>
+  group.has('recorded_messages') ? ['both', 'corrections', 'news', 'push'] : earlierLanes
 
 export const countRoom = ({ outbox }: DomainState, lane: NoticeLane): number =>
   queuedNoticesMax - outbox.countOf(kindsByLane[lane])
@@ -70,7 +80,7 @@ const queueMatchesCommand = declareCommand('queue_matches', 866, {
 }).as({
   mayRepeat: true,
   run(context, { serverId }) {
-    for (const lane of noticeLanes) queueDue(context, lane, serverId)
+    for (const lane of listLanes(context.state)) queueDue(context, lane, serverId)
     return done
   },
 })
@@ -78,6 +88,7 @@ const queueMatchesCommand = declareCommand('queue_matches', 866, {
 function queueDue(context: ApplyContext, lane: NoticeLane, through: ServerId): void {
   const { atMs, state } = context
   const { buyers } = state
+  const channel = lane === 'push' ? lane : 'mail'
 
   for (let left = Math.min(buyersPerCommandMax, countRoom(state, lane)); left > 0; left--) {
     const { first } = buyers.interests.due[lane]
@@ -87,7 +98,7 @@ function queueDue(context: ApplyContext, lane: NoticeLane, through: ServerId): v
     if (buyer === undefined || notices === undefined || next === undefined || next.dueMs > atMs) break
 
     if (lane === 'both') buyers.setInterestNotices(buyer, markQueued(notices, next.saleId, atMs))
-    else setChannel(state, buyer, lane, markQueuedOnChannel(notices[lane] ?? noNotices, next.saleId))
+    else setChannel(state, buyer, channel, markQueuedOnChannel(notices[channel] ?? noNotices, next.saleId))
     queueMailEntry(context, { kind: kindsByLane[lane], recipient: buyer.id, about: next.saleId, through })
   }
 }

@@ -15,6 +15,7 @@ declare module '../../core/domain.ts' {
     readonly NEW_MATCHES: true
     readonly MATCH_MAIL: true
     readonly MATCH_PUSH: true
+    readonly MATCH_CORRECTION: true
   }
 }
 
@@ -32,6 +33,7 @@ export const interests: Domain = {
     // A notice can wait a day for the quota, and no other news of its sale may wait behind it.
     MATCH_MAIL: { code: 865, isReplaceable: false, isDroppable: false, isUnordered: true },
     MATCH_PUSH: { code: 866, isReplaceable: false, isDroppable: false, isUnordered: true },
+    MATCH_CORRECTION: { code: 867, isReplaceable: false, isDroppable: false, isUnordered: true },
   },
   shiftClock({ atMs, state }, fromMs) {
     if (!state.group.has('interest_notices')) return

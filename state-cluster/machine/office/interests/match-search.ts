@@ -31,6 +31,9 @@ export interface ItemsPeriod {
 
 const placeOf = ({ auction }: Found): string => placeOfLot(lotOfId(auction.id)?.number ?? '')
 
+const closesBy = ({ closesAtMs, status, terms }: Auction, byMs: number | undefined): boolean =>
+  byMs === undefined || (!terms.isLive && status !== 'paused' && closesAtMs <= byMs)
+
 export class MatchSearch {
   private readonly states: readonly DomainState[]
   private readonly first: DomainState
@@ -55,11 +58,14 @@ export class MatchSearch {
     return this.viewLatest(found)
   }
 
-  /** The first lots that were published, in the order of the catalogue. */
-  listInSale(saleId: SaleId): Match[] {
+  /** The first lots that were published, in the order of the catalogue. `closesByMs` leaves only lots with a known close up to then. */
+  listInSale(saleId: SaleId, closesByMs?: number): Match[] {
     const found = this.states.flatMap((state) => {
       const shelf = state.sales.get(saleId)?.isHidden ? undefined : state.auctions.byWord.findShelf(saleId)
-      const ordinals = shelf?.search({ ...this.planSearch(state), order: 'oldest' }) ?? []
+      const search = this.planSearch(state)
+      const accepts = (ordinal: number): boolean =>
+        search.accepts?.(ordinal) !== false && closesBy(state.auctions.at(ordinal) as Auction, closesByMs)
+      const ordinals = shelf?.search({ ...search, accepts, order: 'oldest' }) ?? []
       return ordinals.map((ordinal) => ({ state, auction: state.auctions.at(ordinal) as Auction }))
     })
     return found

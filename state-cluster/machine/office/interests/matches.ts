@@ -17,6 +17,7 @@ import {
 } from '../../../../lib/wire/codec.ts'
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import { findSaleChange, type SaleChange } from '../../../../protocol/office/match-notices.ts'
+import { announcedMoveMs } from '../../../../protocol/sales/sale-modes.ts'
 import { compact } from '../../core/compact.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { keys } from '../../core/keys.ts'
@@ -99,11 +100,13 @@ const noticeQueryCodec = record('notice of matches', {
 })
 
 const noticeCodec = message('news of matches', {
-  /** Empty in a correction. */
+  /** In a correction, only the lots that now close earlier. */
   matches: list(matchCodec),
   /** What to record once the notice is delivered. Absent if there is no news. */
   told: optional(record('told matches', toldShape)),
-  change: optional(word<SaleChange>({ new_date: 1, new_place: 2, called_off: 3, ended: 4, resumed: 5 })),
+  change: optional(
+    word<SaleChange>({ new_date: 1, new_place: 2, called_off: 3, ended: 4, resumed: 5, earlier_lot: 6 }),
+  ),
   place: optional(text()),
   /** One of the reader's matches has its own closing time, which is before the sale's date. */
   hasEarlierLot: optional(mark),
@@ -131,18 +134,24 @@ function findSaleNews({ buyer, first, search, sources }: Reader, saleId: SaleId,
   // The end of a sale invites nobody to bid.
   if (facts.end === undefined && isBarred(first, buyer, found)) return noNews
 
-  const change = last?.told && findSaleChange(last.told, facts, first.group.lastAtMs)
-  if (last?.told !== undefined && change === undefined) return noNews
-  const matches = search.listInSale(saleId)
+  const dateMs = facts.closesAtMs ?? facts.nextCloseMs ?? facts.opensAtMs ?? 0
+  const recordsEarlierLot = first.group.has('recorded_messages')
+  const saleChange = last?.told && findSaleChange(last.told, facts, first.group.lastAtMs)
+  const isEarlierLotNews =
+    recordsEarlierLot && last?.told !== undefined && !last.told.hasEarlierLot && !saleChange
+  const earlier = isEarlierLotNews ? search.listInSale(saleId, dateMs - announcedMoveMs) : []
+  const change = earlier.length > 0 ? 'earlier_lot' : saleChange
+
+  const matches = last?.told === undefined ? search.listInSale(saleId) : earlier
   if (change === undefined && matches.length === 0) return noNews
 
-  const dateMs = facts.closesAtMs ?? facts.nextCloseMs ?? facts.opensAtMs ?? 0
+  const hasEarlierLot = search.listInSale(saleId, dateMs - 1).length > 0 || undefined
   return compact({
-    matches: change === undefined ? matches : [],
+    matches,
     change,
-    told: { saleId, facts },
+    told: { saleId, facts: recordsEarlierLot ? compact({ ...facts, hasEarlierLot }) : facts },
     place: found?.sale.terms.place,
-    hasEarlierLot: matches.some(({ closesAtMs = dateMs }) => closesAtMs < dateMs) || undefined,
+    hasEarlierLot,
     sellerName: found && findSellerName(first, found.sale),
   })
 }

@@ -16,10 +16,9 @@ import { findSaleChange, noticeChannels } from '../../../../protocol/office/matc
 import { keys } from '../../core/keys.ts'
 import { limits } from '../../core/limits.ts'
 import { type Read, type ReadSource, readOfGroup } from '../../core/read.ts'
-import { noticeLanes } from '../../engine/buyers/interests.ts'
 import { buyersPerCommandMax, listChannelsToTell, newsShape } from './channel-commands.ts'
 import { findSaleNotice } from './channel-notices.ts'
-import { countRoom, newLotsShape } from './commands.ts'
+import { countRoom, listLanes, newLotsShape } from './commands.ts'
 import { matches, matchNotice } from './matches.ts'
 import { isNews } from './notices.ts'
 import { findSale, readSaleFacts } from './sale-facts.ts'
@@ -133,7 +132,7 @@ const dueMatches = readOfGroup({
   scope: () => 'first',
   dependsOn: () => [keys.moment],
   run({ state }, { nowMs }) {
-    const lanes = noticeLanes.filter(
+    const lanes = listLanes(state).filter(
       (lane) => (state.buyers.interests.due[lane].first?.dueMs ?? Number.POSITIVE_INFINITY) <= nowMs,
     )
     if (lanes.length === 0) return 'none' as const

@@ -1,5 +1,6 @@
 /** The read of the messages that a book has queued for one person. Source: docs/internals/spec.md LETTER1 to LETTER3, INVOICE17. */
 import {
+  added,
   count,
   id,
   list,
@@ -26,6 +27,8 @@ const bookMessage = message('message of a book', {
   invoiceId: optional(recordId),
   /** For the receipt of a payment: all of its parts together. */
   amount: optional(count),
+  /** For a letter: the place of its cause in the book, as in its outbox entry. */
+  seq: added(count),
 })
 type BookMessage = ValueOf<typeof bookMessage>
 
@@ -62,6 +65,11 @@ export const bookMessages = readOfGroup({
   dependsOn: ({ bookId }) => listBookKeys(bookId),
   run({ state }, args) {
     const book = state.books.get(args.bookId)
-    return book?.events.flatMap((event) => listMessages(book, event, args.personId)) ?? []
+    const found = book?.events.flatMap((event, seq) =>
+      listMessages(book, event, args.personId).map((one) =>
+        event.type === 'document_sent' ? one : { ...one, seq },
+      ),
+    )
+    return found ?? []
   },
 })

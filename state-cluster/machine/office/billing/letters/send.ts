@@ -9,7 +9,7 @@
  * Source: docs/internals/spec.md LETTER1 to LETTER3.
  */
 
-import { flag, id } from '../../../../../lib/wire/codec.ts'
+import { added, flag, id, mark } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, ServerId, SubjectId } from '../../../../../protocol/ids.ts'
 import { isLetterDue, isLetterOutdated } from '../../../../../protocol/office/billing/letter-terms.ts'
 import type { ApplyContext, BookEvent, DomainState, OutboxKind } from '../../../core/domain.ts'
@@ -41,7 +41,7 @@ export function queueLetters(
   kind: OutboxKind,
   cause: BookEvent,
   recipients: readonly SubjectId[],
-  through?: ServerId,
+  { isByOperator, through }: { readonly through?: ServerId; readonly isByOperator?: true | undefined } = {},
 ): void {
   const { atMs, state } = context
   const owner = state.servers.leastLoaded()?.id ?? through
@@ -57,6 +57,7 @@ export function queueLetters(
       auctionId: cause.bookId as AuctionId,
       seq,
       price: undefined,
+      isByOperator,
     })
 }
 
@@ -70,16 +71,22 @@ const setLetterCommand = declareBookCommand('set_letter', 640, letter).as({
   },
 })
 
-const sendLettersCommand = declareBookCommand('send_letters', 641, {
-  kind: letterKind,
-  recipients,
-  again: flag,
-  serverId: id<ServerId>(),
-  amounts,
-}).as({
-  ignored: ['recipients', 'serverId', 'amounts'],
+const sendLettersCommand = declareBookCommand(
+  'send_letters',
+  641,
+  {
+    kind: letterKind,
+    recipients,
+    again: flag,
+    serverId: id<ServerId>(),
+    amounts,
+  },
+  { isByOperator: added(mark) },
+).as({
+  feature: ({ isByOperator }) => isByOperator && 'recorded_messages',
+  ignored: ['recipients', 'serverId', 'amounts', 'isByOperator'],
   run(context, command) {
-    const { again, kind, serverId, subject: by } = command
+    const { again, isByOperator, kind, serverId, subject: by } = command
     return withStaffBook(context, command, (book) => {
       const { queuedAmounts, queuedAtMs, wording } = findLetter(book, kind)
       const stated = new Map(command.recipients.map((recipient, at) => [recipient, command.amounts?.[at]]))
@@ -96,7 +103,7 @@ const sendLettersCommand = declareBookCommand('send_letters', 641, {
           ...(wording && { wording }),
           ...(command.amounts && { amounts: recipients.map((recipient) => stated.get(recipient) ?? 0) }),
         })
-        queueLetters(context, outboxKinds[kind], cause, recipients, serverId)
+        queueLetters(context, outboxKinds[kind], cause, recipients, { through: serverId, isByOperator })
       }
       return { ok: true, type: 'letters_counted', queued: recipients.length }
     })
@@ -108,8 +115,10 @@ export function mailAnnouncement(
   book: Book,
   { by, ...wording }: Wording & { readonly by: SubjectId },
   recipients: readonly SubjectId[],
+  isByOperator: true | undefined,
 ): void {
-  queueLetters(context, 'ANNOUNCEMENT', book.append(context, announcementQueued, { by, wording }), recipients)
+  const cause = book.append(context, announcementQueued, { by, wording })
+  queueLetters(context, 'ANNOUNCEMENT', cause, recipients, { isByOperator })
 }
 
 /** The event with which the provider first accepted a refund. */

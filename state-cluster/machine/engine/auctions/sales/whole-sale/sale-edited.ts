@@ -14,10 +14,19 @@ export function queueSaleEdited(context: ApplyContext, { id }: Sale): void {
   if (owner !== undefined) context.queue({ owner, kind: 'SALE_EDITED', atMs, auctionId, ...aboutWholeSale })
 }
 
-/** A sale without a closing time has its date from its lots. Call once the lot has its new close. */
+/**
+ * A sale without a closing time has its date from its lots. In any other, a notice says if a lot closes before the sale.
+ * Call once the lot has its new close.
+ */
 export function reportNewLotClose(context: ApplyContext, lot: Auction, fromMs: number): void {
   const byMs = lot.closesAtMs - fromMs
   if (lot.terms.isLive || (byMs >= 0 && byMs < announcedMoveMs)) return
   const sale = context.state.sales.ofLot(lot)
-  if (sale !== undefined && listCloses(sale.terms).length === 0) queueSaleEdited(context, sale)
+  if (sale === undefined) return
+
+  const [saleCloseMs] = listCloses(sale.terms)
+  const isBeforeSale =
+    saleCloseMs !== undefined && byMs < 0 && lot.closesAtMs <= saleCloseMs - announcedMoveMs
+  if (saleCloseMs === undefined || (isBeforeSale && context.state.group.has('recorded_messages')))
+    queueSaleEdited(context, sale)
 }

@@ -1,29 +1,29 @@
 /**
- * Reports the outbox entries about changed listings to the office, in batches.
+ * Reports the outbox entries that the office watches, in batches.
  *
  * The office may have to go through thousands of buyers, so the publisher does not wait for it. An entry stays
  * in the outbox until its batch is done, and is reported again after a crash.
- * Source: docs/internals/spec.md MATCH2, MATCH9.
+ * Source: docs/internals/spec.md MATCH2, MATCH9, NOTICE9.
  */
 import { Backoff } from '../../../lib/runtime/backoff.ts'
 import { sleep } from '../../../lib/runtime/clock.ts'
 import { ClusterError, type OutboxEntry } from '../../../state-cluster/engine.ts'
 import { type OutboxContext, type Publication, retryLimits } from './published-entries.ts'
 
-export interface ListingWatcher {
+export interface EntryWatcher {
   watches(entry: OutboxEntry): boolean
   /** May be called again for the same entries. Rejects with `ClusterError`. */
   note(context: OutboxContext, entries: readonly OutboxEntry[]): Promise<void>
 }
 
-export class ListingChanges {
+export class WatchedEntries {
   readonly #context: OutboxContext
-  readonly #watcher: ListingWatcher
+  readonly #watcher: EntryWatcher
   readonly #stop: AbortSignal
   readonly #waiting: { readonly entry: OutboxEntry; readonly publication: Publication }[] = []
   #isRunning = false
 
-  constructor(context: OutboxContext, watcher: ListingWatcher, stop: AbortSignal) {
+  constructor(context: OutboxContext, watcher: EntryWatcher, stop: AbortSignal) {
     this.#context = context
     this.#watcher = watcher
     this.#stop = stop
