@@ -122,6 +122,8 @@ function chooseOfficeChunk(id: string, graph: ModuleGraph): string | undefined {
 export default defineConfig({
   root: 'clients/web',
   base: './',
+  // The usual build of the parser needs Node's Buffer.
+  resolve: { alias: { 'csv-parse/sync': 'csv-parse/browser/esm/sync' } },
   plugins: [nameBidderPages, retryImports, useStandIns, listBidderFiles],
   build: {
     outDir: '../../dist/web',

@@ -112,6 +112,7 @@ function describeUse(column: MappedColumn): string {
   if (target === 'skip') return reason === 'result' ? 'left out: a result of an earlier sale' : 'left out'
   if (target === 'private') {
     const why = {
+      unknown: 'the column is unknown; --public shows it to bidders',
       private_heading: 'the heading looks private',
       private_value: finding,
       hidden: 'it is hidden in the workbook',

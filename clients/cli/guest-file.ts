@@ -9,7 +9,7 @@ import { splitChoice, tabulateColumns } from './column-table.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, note } from './io.ts'
 import { type FixOptions, readFixes, skipInvalid } from './row-fixes.ts'
-import { explainTableErrors, mentionSheetOption, printNotices } from './table-file.ts'
+import { explainTableErrors, mentionOption, printNotices } from './table-file.ts'
 import { readBytes } from './text-file.ts'
 
 export interface GuestFileOptions extends FileOptions, FixOptions {
@@ -43,7 +43,7 @@ export async function readGuestFile(
     return readGuests(applyFixes(table, readFixes(table, options)), columns)
   })
   const faults = options.skipInvalid ? skipInvalid(io, list.faults) : list.faults
-  printNotices(io, file, [...list.notices, ...faults].map(mentionSheetOption), linesShown)
+  printNotices(io, file, [...list.notices, ...faults].map(mentionOption), linesShown)
   if (faults.length === 0) return list.guests
   const rows = faults.length === 1 ? 'this row' : `these ${faults.length} rows`
   throw usageFailure(`${file}: nothing was imported: correct ${rows} (see --cell and --skip-invalid)`)

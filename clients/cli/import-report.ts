@@ -20,6 +20,7 @@ import { plain } from './text.ts'
 const linesShown = 50
 
 const hints: Partial<Record<Problem['code'], string>> = {
+  encoding_guessed: '--encoding NAME',
   sheet_skipped: 'choose one with --sheet',
   column_missing: 'name it with --column "Heading=FIELD"',
   column_unset: '--column "LETTER=FIELD", or =private, =public or =skip',
@@ -34,6 +35,17 @@ const hints: Partial<Record<Problem['code'], string>> = {
   schedule_too_long: '--duration, --every',
 }
 
+const matchHints: Readonly<Record<string, string>> = {
+  items: '--match items: each item keeps its lot and its number, and new items get free numbers',
+  numbers: '--match numbers: no row has moved, so each row changes the lot with its number',
+  rows: '--match rows: list a question for each row',
+}
+
+function adviseOnAnswers({ answers = [], row }: Problem): string {
+  if (row === undefined) return answers.map((answer) => matchHints[answer]).join('; ')
+  return `--row ${row}=${answers.slice(-10).join(' or =')}`
+}
+
 const joinHint =
   '--join makes one mixed lot of these rows; if they are separate lots, --renumber adds a letter'
 
@@ -41,11 +53,11 @@ export function printProblems(io: Io, file: string, problems: readonly Problem[]
   const counts = new Map<string, number>()
   const firstToJoin = problems.find(({ mayJoin }) => mayJoin)
   for (const problem of problems) {
-    const { answers, code, message, row } = problem
+    const { answers, code, message } = problem
     const count = (counts.get(code) ?? 0) + 1
     counts.set(code, count)
     const usual = problem === firstToJoin ? joinHint : count === 1 && hints[code]
-    const advice = answers ? `--row ${row}=${answers.slice(-10).join(' or =')}` : usual
+    const advice = answers ? adviseOnAnswers(problem) : usual
     const hint = advice ? ` (${advice})` : ''
     if (count <= linesShown)
       note(io, `${file}: ${isDoubt(problem) ? 'warning: ' : ''}${plain(message)}${hint}`)

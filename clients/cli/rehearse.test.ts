@@ -274,12 +274,12 @@ describe('CLI14 files in other forms', () => {
   const biddersOf = async (content: string | Uint8Array) =>
     (await readSale(content)).flatMap(({ bids }) => bids.map(({ bidder }) => bidder))
 
-  it('Latin-1 is read, with a note unless it is named', async () => {
+  it('Latin-1 is read, with a note that quotes accented words', async () => {
     expect((await rehearse(fileOf(latin1))).stderr).toContain(
-      'read as windows-1252, so line 2 reads "Müller"',
+      'read as windows-1252: "Müller", "Möller", "Mäller"',
     )
     const named = await rehearse(fileOf(latin1), '--encoding', 'latin1', '--json')
-    expect(named).toMatchObject({ code: 0, stderr: '' })
+    expect(named).toMatchObject({ code: 0, stderr: expect.stringContaining('"Möller"') })
     expect(json(named.stdout)[0]).toMatchObject({
       recordedWinner: 'Mäller',
       obtainedWinner: 'Mäller',

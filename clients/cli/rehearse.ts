@@ -18,7 +18,7 @@ import { type RecordedSale, readRecordedSale, recordedSaleBytesMax } from './reh
 import { type AuctionResult, rehearse } from './rehearsal/rehearsal.ts'
 import { auctionJson, resultsText, summaryOf } from './rehearsal/report.ts'
 import { type RuleOptions, readRules } from './rehearsal/rules.ts'
-import { explainTableErrors, mentionSheetOption, printNotices } from './table-file.ts'
+import { explainTableErrors, mentionOption, printNotices } from './table-file.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { readBytes } from './text-file.ts'
 import { readInteger } from './values.ts'
@@ -90,7 +90,7 @@ async function readSale(
   const sale = await explainTableErrors(file, () =>
     readRecordedSale(bytes, { currency, encoding, sheet, isTimed: speed !== undefined }),
   )
-  printNotices(io, file, sale.notices.map(mentionSheetOption))
+  printNotices(io, file, sale.notices.map(mentionOption))
   return sale
 }
 

@@ -28,10 +28,14 @@ export function registerCatalogues(sale: Command, io: Io): void {
         'say what a column is, by its heading or letter: a field such as opening, or public, private or skip; repeatable',
         collect,
       )
-      .option('--public <column>', 'publish a column that looks private; repeatable', collect)
+      .option('--public <column>', 'show an unknown or private column to bidders; repeatable', collect)
       .option('--private <column>', 'show a column only to staff; repeatable', collect)
       .option('--join', 'make one mixed lot of the rows that have the same number and prices')
       .option('--renumber', 'add a letter to repeated lot numbers, so that a second 12 becomes 12A')
+      .option(
+        '--match <how>',
+        "if rows seem to have moved: items (each keeps its lot and number), numbers (the file's are right) or rows (ask about each)",
+      )
       .option(
         '--row <row=answer>',
         'answer a question about a row: a lot number, new, restore or withdraw; repeatable',
@@ -59,7 +63,10 @@ export function registerCatalogues(sale: Command, io: Io): void {
         'the mark before the decimals of amounts, point or comma; default: detected',
       )
       .option('--sheet <name>', 'the sheet of a workbook; default: the one with the most known headings')
-      .option('--encoding <name>', 'encoding of a CSV file; default: detected'),
+      .option(
+        '--encoding <name>',
+        'character set of a text file, such as windows-1252 or macintosh; default: detected',
+      ),
   )
     .addHelpText('after', importHelp)
     .action(async (id: string, file: string, options: ImportOptions) => {

@@ -56,7 +56,7 @@ it('CLI41 says what each column becomes, and follows the choices of the user', a
   expect((await sale('import', id, file, '--public', 'Donr')).stderr).toContain(
     'there is no column "Donr" to publish',
   )
-  const choices = ['--column', 'Ask=opening', '--public', 'donor', '--private', 'H']
+  const choices = ['--column', 'Ask=opening', '--public', 'donor', '--public', 'Wood', '--private', 'H']
   const dry = await anonymous('import', id, file, ...choices, '--dry-run', '--json')
   expect(
     JSON.parse(dry.stdout)
@@ -135,6 +135,8 @@ it.each([{}, { draft: true }])(
         'c.csv',
         'lot,title,opening,reserve,Donor,Maker\n1,Café table,10,50,Pat,Kim\n2A,Rug,"1,200.50",,,',
       ),
+      '--public',
+      'Maker',
     )
     const marked = (await sale('export', id, '--bom')).stdout
     expect(marked).toMatch(
@@ -330,7 +332,7 @@ it.each([false, true])('applies closing times and statuses (draft: %s)', async (
 it('keeps "Tax class" and "Section" as facts in a sale without classes or sections', async () => {
   const id = await create()
   const file = save('old.csv', 'lot,title,opening,Tax class,Section\n1,Lamp,1,B,Stalls')
-  expect(await sale('import', id, file)).toMatchObject({ code: 0 })
+  expect(await sale('import', id, file, '--public', 'D', '--public', 'E')).toMatchObject({ code: 0 })
   expect(Object.values((await readViews(id))[0]?.item ?? {})).toEqual(['B', 'Stalls'])
   expect((await sale('export', id)).stdout).toMatch(/,tax class,section,/i)
 })
@@ -355,14 +357,38 @@ it('TAX1 gives lots the classes that a column names, and stops at an unknown one
 
 const lastYear = 'lot,name,starting_price,winner_name,Wood,Helper\n1,Chest,100,Ann Weller,oak,Ben Ortiz'
 
-it('CLI41 keeps people private, and warns a script of each unknown column that it publishes', async () => {
+it('CLI41 publishes only the unknown columns that a script names, or that the sale shows already', async () => {
   const id = await create()
-  const { stderr } = await sale('import', id, save('old.csv', lastYear), '--public', 'Wood')
-  expect(stderr.match(/unknown column "\w+"/g)).toEqual(['unknown column "Helper"'])
-  expect((await readViews(id))[0]?.item).toEqual({ wood: 'oak', helper: 'Ben Ortiz' })
-
-  await sale('import', id, save('old.csv', lastYear), '--private', 'Helper')
+  const file = save('old.csv', lastYear)
+  const { stderr } = await sale('import', id, file, '--public', 'Wood')
+  expect(stderr).toMatch(/Helper +private .*--public/)
   expect((await readViews(id))[0]?.item).toEqual({ wood: 'oak' })
+
+  await sale('import', id, save('new.csv', lastYear.replace('oak', 'elm')))
+  expect((await readViews(id))[0]?.item).toEqual({ wood: 'elm' })
+  await sale('import', id, file, '--private', 'Wood')
+  expect(JSON.stringify(await readViews(id))).not.toMatch(/"oak"|"elm"|Ortiz/)
+})
+
+it('CLI41 asks once about an inserted row, also in a draft, and then keeps each item under its lot', async () => {
+  const id = await create({ draft: true })
+  await load(id, '1,Lamp,10\n2,Rug,15\n3,Teapot,20')
+  const rows = '1,Lamp,10\n2,Kettle,5\n3,Rug,15\n4,Teapot,25'
+  expect(await load(id, rows)).toMatchObject({
+    code: 2,
+    stderr: expect.stringMatching(/--match items.*\n.*1 error/),
+  })
+  expect((await load(id, rows, '--match', 'numbers')).code).toBe(2)
+  expect((await load(id, rows, '--match', 'title')).stderr).toContain('invalid value for --match')
+
+  await load(id, rows, '--match', 'items')
+  expect(await readTerms(id)).toMatchObject([
+    { lot: '1', title: 'Lamp' },
+    { lot: '2', title: 'Rug' },
+    { lot: '3', title: 'Teapot', openingBid: 2_500 },
+    { lot: '4', title: 'Kettle' },
+  ])
+  expect((await load(id, rows, '--match', 'items')).stdout).toContain('0 added, 0 changed, 4 unchanged')
 })
 
 it('CLI41 asks a person about each unknown column, and only once for a sale', async () => {

@@ -15,7 +15,7 @@ import {
   planImport,
   runImport,
 } from '../spreadsheets/catalogue/import-lots.ts'
-import type { SaleLot } from '../spreadsheets/catalogue/lots.ts'
+import { type Match, matches, type SaleLot } from '../spreadsheets/catalogue/lots.ts'
 import { type Mapping, proposeMapping } from '../spreadsheets/catalogue/mapping.ts'
 import { canStartFromValue } from '../spreadsheets/catalogue/mapping-checks.ts'
 import { letterRepeats, withAnswers } from '../spreadsheets/catalogue/numbering.ts'
@@ -24,7 +24,7 @@ import { type FileLots, findLikelyLots, readLots } from '../spreadsheets/catalog
 import { readLotViews, readSaleLots, toSaleLot } from '../spreadsheets/catalogue/sale-lots.ts'
 import { isIndependentSale, voidsBids } from '../spreadsheets/catalogue/voided-bids.ts'
 import { applyFixes } from '../spreadsheets/tables/fixes.ts'
-import { TableError, tableBytesMax } from '../spreadsheets/tables/table.ts'
+import { tableBytesMax } from '../spreadsheets/tables/table.ts'
 import { applyChoices, type ColumnOptions, formatColumns, listColumns } from './column-table.ts'
 import { CliFailure, exitCodes, failureOf, usageFailure } from './failure.ts'
 import { countOutcomes, formatOutcomes, printPreview, printProblems } from './import-report.ts'
@@ -33,6 +33,7 @@ import { explainFailure, listPhotos, type PhotoFile, PhotoUploader, readPhoto } 
 import { ProgressLine } from './progress-line.ts'
 import { type FixOptions, readFixes, skipInvalid } from './row-fixes.ts'
 import { isDenied, print, readSale } from './sale-shared.ts'
+import { explainTableErrors } from './table-file.ts'
 import { Target, type TargetOptions } from './target.ts'
 import { readBytes } from './text-file.ts'
 import { askYesOrNo, settleTitles, settleUnknownColumns } from './unknown-columns.ts'
@@ -42,6 +43,7 @@ export interface ImportOptions extends TargetOptions, ColumnOptions, FixOptions 
   readonly join?: true
   readonly renumber?: true
   readonly row?: readonly string[]
+  readonly match?: string
   readonly valuePercent?: string
   readonly dryRun?: true
   readonly opensAt?: string
@@ -97,30 +99,24 @@ function readAmountOptions({ decimal, openingPercent, valuePercent }: ImportOpti
 
 async function openFile(file: string, currency: string, options: ImportOptions): Promise<CatalogueFile> {
   const { encoding, sheet } = options
-  try {
+  return await explainTableErrors(file, async () => {
     const table = await readCatalogueFile(readBytes(file, tableBytesMax), { currency, encoding, sheet })
     return applyFixes(table, readFixes(table, options))
-  } catch (error) {
-    if (!(error instanceof TableError)) throw error
-    throw usageFailure(`${file}: ${error.message}${error.code === 'encoding' ? ' (--encoding NAME)' : ''}`)
-  }
+  })
 }
 
 /** Proposes what each column becomes, applies the options, and asks about what they leave open. */
 async function chooseColumns(
   file: CatalogueFile,
-  sale: Omit<Parameters<typeof proposeMapping>[1], 'unknown'>,
+  sale: Parameters<typeof proposeMapping>[1],
   options: ColumnOptions,
   io: Io,
   mayAsk: boolean,
 ): Promise<Mapping> {
-  const open = proposeMapping(file, { ...sale, unknown: 'public' })
-  const cautious = proposeMapping(file, { ...sale, unknown: 'private' })
-
-  const titles = await settleTitles(applyChoices(open, options), io, mayAsk)
+  const proposal = proposeMapping(file, sale)
+  const titles = await settleTitles(applyChoices(proposal, options), io, mayAsk)
   const choices = { ...options, column: [...(options.column ?? []), ...titles] }
-  const proposals = { open: applyChoices(open, choices), cautious: applyChoices(cautious, choices) }
-  return await settleUnknownColumns(proposals, io, mayAsk)
+  return await settleUnknownColumns(applyChoices(proposal, choices), io, mayAsk)
 }
 
 function readAnswer(text: string): [number, string] {
@@ -129,6 +125,12 @@ function readAnswer(text: string): [number, string] {
   if (answer === undefined)
     throw usageFailure(`invalid value for --row: ${text} (write 7=12, 7=new, 7=restore or 7=withdraw)`)
   return [Number(row), answer]
+}
+
+function readMatch(text: string | undefined): Match | undefined {
+  const match = matches.find((one) => one === text)
+  if (match !== text) throw usageFailure(`invalid value for --match: ${text} (${matches.join(', ')})`)
+  return match
 }
 
 async function readRows(
@@ -144,7 +146,7 @@ async function readRows(
   const letters = letterRepeats(file, repeats)
   for (const [row, { cells = {} }] of letters) note(io, `row ${row} becomes lot ${Object.values(cells)[0]}`)
   const read = readLots(applyFixes(file, new Map(letters)), mapping)
-  const lots = withAnswers(read.lots, new Map(options.row?.map(readAnswer)))
+  const lots = withAnswers(read.lots, new Map(options.row?.map(readAnswer)), readMatch(options.match))
   if (!options.skipInvalid) return { ...read, lots }
   const errors = [...read.errors, ...(await compareLots(lots, sale)).errors]
   const invalid = new Set(errors.map(({ row }) => row))

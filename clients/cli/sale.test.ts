@@ -87,7 +87,9 @@ describe('sale and lot', () => {
     const opensAt = new Date(Date.now() + 3_600_000).toISOString()
     // Run it twice, as a user would after an interruption.
     for (let time = 0; time < 2; time++)
-      expect(await martillo('sale', 'import', id, file, '--opens-at', opensAt)).toMatchObject({ code: 0 })
+      expect(
+        await martillo('sale', 'import', id, file, '--opens-at', opensAt, '--public', 'wood'),
+      ).toMatchObject({ code: 0 })
 
     const lots = (await martillo('sale', 'export', id, '--json')).stdout.trim().split('\n')
     const [first = 0, second = 0] = lots.map((lot) => JSON.parse(lot).closesAt)

@@ -33,7 +33,12 @@ export function printNotices(
     if (count > shown) note(io, `${file}: ${count - shown} more like these (${code.replaceAll('_', ' ')})`)
 }
 
-export const mentionSheetOption = (notice: Notice<string>): Notice<string> =>
-  notice.code === 'sheet_skipped'
-    ? { ...notice, message: `${notice.message} (choose one with --sheet)` }
+const optionHints: Readonly<Record<string, string>> = {
+  encoding_guessed: '--encoding NAME',
+  sheet_skipped: 'choose one with --sheet',
+}
+
+export const mentionOption = (notice: Notice<string>): Notice<string> =>
+  notice.code in optionHints
+    ? { ...notice, message: `${notice.message} (${optionHints[notice.code]})` }
     : notice

@@ -24,18 +24,11 @@ export async function settleTitles({ columns }: Mapping, io: Io, mayAsk: boolean
   return [`${((await askYesOrNo(io, question)) ? offer : guess).letter}=title`]
 }
 
-/**
- * Asks about each filled column that `open` publishes and `cautious` does not. Where nobody can be asked, the column is
- * published with a warning, because scripts rely on that.
- */
-export async function settleUnknownColumns(
-  { open, cautious }: { readonly open: Mapping; readonly cautious: Mapping },
-  io: Io,
-  mayAsk: boolean,
-): Promise<Mapping> {
+/** Asks about each filled column that is new to the sale. Where nobody can be asked, the column stays private. */
+export async function settleUnknownColumns(mapping: Mapping, io: Io, mayAsk: boolean): Promise<Mapping> {
   const confirm = async (question: string): Promise<boolean> => mayAsk && (await askYesOrNo(io, question))
 
-  async function settle(column: MappedColumn, kept: MappedColumn): Promise<MappedColumn> {
+  async function settle(column: MappedColumn): Promise<MappedColumn> {
     const name = `"${clip(plain(column.heading), 40)}"`
     if (column.mayMultiply) {
       if (await confirm(`Are bids for one unit, so that the winner pays the bid times ${name}?`))
@@ -46,18 +39,15 @@ export async function settleUnknownColumns(
       )
     }
 
-    if (column.target === kept.target || column.samples.length === 0) return column
-    if (!mayAsk || io.prompt === undefined) {
-      note(io, `warning: the unknown column ${name} becomes public; choose with --public or --private`)
+    if (column.target !== 'private' || column.reason !== 'unknown' || column.samples.length === 0)
       return column
-    }
-
     const samples = clip(plain(column.samples.join(', ')), 60)
-    return (await confirm(`Show the column ${name} (${samples}) to everybody?`)) ? column : kept
+    const isShown = await confirm(`Show the column ${name} (${samples}) to everybody?`)
+    const { reason: _reason, ...chosen } = column
+    return isShown ? { ...chosen, target: 'public' } : column
   }
 
   const columns: MappedColumn[] = []
-  for (const [at, column] of open.columns.entries())
-    columns.push(await settle(column, cautious.columns[at] ?? column))
-  return { ...open, columns }
+  for (const column of mapping.columns) columns.push(await settle(column))
+  return { ...mapping, columns }
 }

@@ -197,6 +197,25 @@ test.runIf(here)(
   },
 )
 
+test.runIf(here)('one answer settles an inserted row, in a file whose character set is chosen', async () => {
+  const { id } = await http.createSale({ title: 'House', closesAt: Date.now() + 86_400_000 })
+  const lots = ['Rug', 'Teapot'].map((title, at) => ({ lot: `${at + 1}`, title, openingBid: 1_000 }))
+  await http.batchLots(id, { lots })
+  const page = await openSale(id)
+  const buffer = Buffer.from('Lot,Title,Opening\n1,Caf\x8E table,10\n2,Rug,10\n3,Teapot,10', 'latin1')
+  await page.getByLabel('Catalogue file').setInputFiles({ ...csv(), buffer })
+  await page.getByLabel('Character set').selectOption('UTF-8')
+  await sees(page, 'is not utf-8 text')
+  await page.getByLabel('Character set').selectOption('Western European (Mac)')
+  await sees(page, 'look wrong: “Café table”')
+
+  await page.getByLabel('How should rows be matched').selectOption('Each item keeps its lot and number')
+  await press(page, 'Review changes')
+  await press(page, 'Import')
+  await sees(page, 'Added: 1. Changed: 0. Unchanged: 2.')
+  expect((await lotsOf(id)).map(({ title }) => title)).toEqual(['Rug', 'Teapot', 'Café table'])
+})
+
 test.runIf(here)('private fields that someone edits during the review are not overwritten', async () => {
   const { id } = await http.createSale({ title: 'Clocks', closesAt: Date.now() + 86_400_000 })
   const lots = ['1', '2'].map((lot) => ({ lot, title: 'Clock', openingBid: 100, private: { donor: 'Pat' } }))

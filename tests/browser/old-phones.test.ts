@@ -20,9 +20,9 @@ const provided =
 /**
  * Preact's signals and hls.js work without the first two. Safari has top-level await, but fails if a second module imports
  * one that is still waiting. Ours have finished before a page is imported, which other-browsers.test.ts tries in Spanish.
- * The library that creates a backup key checks for `Uint8Array.fromHex` before it uses it.
+ * The library that creates a backup key checks for `Uint8Array.fromHex` before it uses it, and zip.js for `Symbol.asyncDispose`.
  */
-const harmless = 'SymbolDispose,SharedArrayBuffer,TopLevelAwait,Uint8ArrayFromHex'
+const harmless = 'SymbolDispose,SymbolAsyncDispose,SharedArrayBuffer,TopLevelAwait,Uint8ArrayFromHex'
 
 test('the bundle uses only JavaScript that iOS 15 and Chrome 100 have', () => {
   const browsers = '--browserslistQuery=ios_saf 15.0-15.1, chrome 100'

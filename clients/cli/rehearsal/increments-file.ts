@@ -11,12 +11,11 @@ import {
 } from '../../../protocol/money.ts'
 import { readJson } from '../../../protocol/socket/json.ts'
 import { AmountReader, findDecimalMarks } from '../../spreadsheets/catalogue/cell-values.ts'
-import { markedEncoding } from '../../spreadsheets/tables/decode.ts'
+import { decodeTable } from '../../spreadsheets/tables/decode.ts'
 import { cellError, checkRowLengths, NamedColumns } from '../../spreadsheets/tables/named-columns.ts'
 import { readTable } from '../../spreadsheets/tables/read-table.ts'
 import { type Column, cellAt, type Notice, type Row, type Table } from '../../spreadsheets/tables/table.ts'
 import { usageFailure } from '../failure.ts'
-import { decodeText } from '../text-file.ts'
 import { readIncrements, readStep } from '../values.ts'
 
 const headings = new NamedColumns({
@@ -30,17 +29,13 @@ export async function readIncrementsFile(
   file: string,
   { currency, encoding }: { readonly currency: string; readonly encoding?: string },
 ): Promise<{ readonly bands: IncrementTable; readonly notices: readonly Notice[] }> {
-  const start = new TextDecoder(
-    markedEncoding(bytes) ?? (/^utf-16(le|be)?$/i.test(encoding ?? '') ? encoding : 'utf-8'),
-  )
-    .decode(bytes.subarray(0, 1024))
-    .trimStart()
-  const readText = (): string => decodeText(bytes, file, encoding).trim()
+  const isWorkbook = String.fromCharCode(...bytes.subarray(0, 2)) === 'PK'
+  const text = isWorkbook ? '' : (await decodeTable(bytes, encoding)).text.trim()
   let bands: IncrementBand[]
   let notices: readonly Notice[] = []
-  if (start.startsWith('[')) bands = jsonTable(readText(), file)
-  else if (/^\D{0,4}\d[\d.]*[A-Za-z]{0,3}:/.test(start))
-    bands = readIncrements(readText().replace(/[\s,;]+/g, ','), currency)
+  if (text.startsWith('[')) bands = jsonTable(text, file)
+  else if (/^\D{0,4}\d[\d.]*[A-Za-z]{0,3}:/.test(text))
+    bands = readIncrements(text.replace(/[\s,;]+/g, ','), currency)
   else {
     const table = await readTable(bytes, { encoding, isHeading: headings.isHeading, rowsMax: 1_000 })
     bands = readBands(table, currency)

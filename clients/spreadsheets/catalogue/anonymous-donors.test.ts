@@ -19,7 +19,7 @@ it.each([
   'LETTER5 a column of donors with %j names no anonymous donor, if the mark is %s',
   async (shown, mark) => {
     const file = await readCatalogueFile(Buffer.from(sheet), { currency })
-    const proposed = proposeMapping(file, { currency, unknown: 'private', existing: [] })
+    const proposed = proposeMapping(file, { currency, existing: [] })
     const choices: Record<string, object> = { 'Donated by': shown, Anonymous: { target: mark } }
     const columns = proposed.columns.map((column) => ({ ...column, ...choices[column.heading] }))
     const { lots } = await compareLots(readLots(file, { ...proposed, columns }).lots, {
@@ -38,7 +38,7 @@ it.each(['private', 'public', 'skip'] as const)(
   "LETTER5 the sale's switch names no anonymous donor, if the import's mark was %s",
   async (mark) => {
     const file = await readCatalogueFile(Buffer.from(sheet), { currency })
-    const proposed = proposeMapping(file, { currency, unknown: 'private' })
+    const proposed = proposeMapping(file, { currency })
     const columns = proposed.columns.map((one) =>
       one.heading === 'Anonymous' ? { ...one, target: mark } : one,
     )

@@ -26,7 +26,9 @@ export async function readCatalogueFile(
   const start = String.fromCharCode(...bytes.subarray(0, 16_384).filter((byte) => byte > 0 && byte < 128))
   if (/^\s*(\[\s*([[\]{"\d]|null|$)|\{\s*")/.test(start) && bytes.length <= tableBytesMax) {
     const { readJsonCatalogue } = await import('./json-lots.ts')
-    return readJsonCatalogue(decodeTable(bytes, options.encoding).text, currency)
+    const { accented, notices, text } = await decodeTable(bytes, options.encoding)
+    const list = readJsonCatalogue(text, currency)
+    return { ...list, accented, notices: [...notices, ...list.notices] }
   }
   function isHeading(text: string): boolean {
     const match = matchHeading(text, currency)

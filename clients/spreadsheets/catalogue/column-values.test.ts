@@ -55,8 +55,7 @@ describe('ITEM ID', () => {
   it('is questioned if it would add the lots of the sale again', async () => {
     const existing = await importFirst(write('Title,Opening', (name) => `${name},5`))
     const { errors, lots } = await readText(file, { existing })
-    expect([lots, errors.length]).toEqual([[], 6])
-    expect(errors[1]).toMatchObject({ code: 'lot_ambiguous', answers: ['2', 'new'] })
+    expect([lots, errors]).toMatchObject([[], [{ code: 'lots_moved', detail: '6' }]])
   })
 })
 

@@ -53,12 +53,18 @@ export const score = (row: Row, stored: Stored): number =>
 export const isAlike = (one: Item<unknown>, other: Item<unknown>): boolean =>
   one.marks.size === other.marks.size && [...one.marks].every((mark) => other.marks.has(mark))
 
-export function groupByTitle<One extends Item<unknown>>(items: readonly One[]): Map<string, One[]> {
+export function groupItems<One>(items: readonly One[], readKey: (item: One) => string): Map<string, One[]> {
   const groups = new Map<string, One[]>()
-  for (const item of items)
-    if (groups.get(item.title)?.push(item) === undefined) groups.set(item.title, [item])
+  for (const item of items) {
+    const key = readKey(item)
+    if (groups.get(key)?.push(item) === undefined) groups.set(key, [item])
+  }
   return groups
 }
+
+export const groupByTitle = <One extends { readonly title: string }>(
+  items: readonly One[],
+): Map<string, One[]> => groupItems(items, ({ title }) => title)
 
 /** What the row would make of a lot, or of a new one. It leaves out "Closes with", which can be read only once the rows have numbers. */
 export function tryRow(row: FileLot, stored: SaleLot | undefined, amounts: AmountReader): LotTerms {

@@ -9,6 +9,13 @@ export type Fields = Readonly<Record<string, unknown>>
 /** Texts by name. An empty text stands for an empty cell. */
 export type Texts = Readonly<Record<string, string>>
 
+/**
+ * The answers to the question whether the rows of a numbered file have moved. `items`: each item keeps its lot and its number.
+ * `numbers`: no row has moved. `rows`: ask about each row.
+ */
+export const matches = ['items', 'numbers', 'rows'] as const
+export type Match = (typeof matches)[number]
+
 /** One row of a file. A member is absent if the file has no column for it, and `null` or empty if its cell is empty. */
 export interface FileLot extends StoredValues<'terms' | 'item', null> {
   /** The row in the spreadsheet, or the position in a JSON list. */
@@ -18,6 +25,8 @@ export interface FileLot extends StoredValues<'terms' | 'item', null> {
   readonly isNumbered?: true
   /** Settles a question about the row: the number of the lot that it is, `new`, `restore` or `withdraw`. */
   readonly answer?: string
+  /** The same in all rows of a file. */
+  readonly match?: Match
   /** The row's status keeps it out of the sale. */
   readonly isWithdrawn?: true
   readonly closesAt?: number

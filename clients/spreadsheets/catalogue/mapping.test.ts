@@ -150,7 +150,12 @@ describe('CLI41 the columns of a catalogue', () => {
     expect(lots[0]?.item).toEqual({ artist: 'Goya' })
   })
 
-  it('keeps unknown columns private for the office, unless the sale has published them', async () => {
+  it('reads PRIVATE:CONSIGNOR as the consignor', async () => {
+    const { lots } = await readText('LOT,TITLE,OPENING,PRIVATE:CONSIGNOR\n1,Chest,5,Hill estate')
+    expect(lots[0]?.private).toEqual({ consignor: 'Hill estate' })
+  })
+
+  it('keeps unknown columns private, unless the sale has published them', async () => {
     const text = 'lot,title,opening,Wood\n1,Chest,5,oak'
     expect((await readText(text, { unknown: 'private' })).lots[0]).toMatchObject({ private: { Wood: 'oak' } })
     const existing = [

@@ -1,7 +1,7 @@
 /**
  * Proposes what each column of a catalogue becomes. The user sees the proposal, and can change it, before anything is sent.
  *
- * An unknown column is published only if the caller allows it, and neither its heading nor any of its values looks private.
+ * An unknown column is private, unless the sale has published it already or its heading starts with `public:`.
  */
 
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
@@ -44,6 +44,7 @@ export interface MappedColumn extends Column {
   /** Why the proposal is `private`, `skip` or `unset`. */
   readonly reason?:
     | 'unknown'
+    | 'kept_private'
     | 'private_heading'
     | 'private_value'
     | 'no_heading'
@@ -76,8 +77,6 @@ export interface Mapping {
 
 interface MappingOptions {
   readonly currency: string
-  /** What an unknown column becomes if it does not look private. */
-  readonly unknown: 'private' | 'public'
   /** The lots that the sale has, from `readSaleLots`. A column keeps the visibility that it has in them. */
   readonly existing?: readonly SaleLot[]
   /** The sale's sections. Without any, a column called "Section" is an unknown column. */
@@ -124,7 +123,7 @@ export function proposeMapping(file: CatalogueFile, options: MappingOptions): Ma
     const known = proposals.get(column)
     const found =
       known === undefined || !uncheckedTargets.includes(known.target) ? findPrivate(file, column) : undefined
-    const proposal = known ?? proposeUnknown(column, found !== undefined, hasReserve, stored, options)
+    const proposal = known ?? proposeUnknown(column, found !== undefined, hasReserve, stored)
     const samples = pickSamples(values)
     const mayMultiply =
       !hasMultipliers &&
@@ -321,7 +320,6 @@ function proposeUnknown(
   hasPrivateValue: boolean,
   hasReserve: boolean,
   stored: StoredNames,
-  { unknown }: MappingOptions,
 ): Proposal {
   const { heading, values } = column
   if (!column.isHidden && stored.hasOnlyPublishedValues(column)) return { target: 'public' }
@@ -337,10 +335,8 @@ function proposeUnknown(
   if (isPrivateHeading(heading) || isPersonHeading(heading))
     return { target: 'private', reason: 'private_heading' }
   if (hasPrivateValue) return { target: 'private', reason: 'private_value' }
-  if (stored.isPrivate(column)) return { target: 'private', reason: 'unknown' }
-  return unknown === 'public' || stored.isPublic(column)
-    ? { target: 'public' }
-    : { target: 'private', reason: 'unknown' }
+  if (stored.isPrivate(column)) return { target: 'private', reason: 'kept_private' }
+  return stored.isPublic(column) ? { target: 'public' } : { target: 'private', reason: 'unknown' }
 }
 
 /** The names of the facts and private texts that the sale's lots already have. */

@@ -3,11 +3,22 @@ import { groupBy } from 'es-toolkit'
 import { isSimilar } from '../../../protocol/office/same-title.ts'
 import type { AmountReader } from './cell-values.ts'
 import { RetitledLots } from './earlier-imports.ts'
-import { candidatesMax, groupByTitle, isAlike, type Row, type Stored, score, tryRow } from './likeness.ts'
+import {
+  candidatesMax,
+  groupByTitle,
+  groupItems,
+  isAlike,
+  type Row,
+  type Stored,
+  score,
+  tryRow,
+} from './likeness.ts'
 import { listDifferences } from './merge.ts'
 
 const countChanges = (row: Row, { lot }: Stored, amounts: AmountReader): number =>
   listDifferences(lot, tryRow(row.lot, lot, amounts)).length
+
+const joinMarks = ({ marks }: Row | Stored): string => JSON.stringify([...marks].sort())
 
 /** Pairs the rows and lots of one title where each is clearly the other's best fit. Identical ones pair in order. */
 export function pairNamesakes(
@@ -18,13 +29,16 @@ export function pairNamesakes(
   const openRows = new Set(rows)
   const openLots = new Set(lots)
   const pairs: [Row, Stored][] = []
+  function pair(row: Row, lot: Stored): void {
+    pairs.push([row, lot])
+    openRows.delete(row)
+    openLots.delete(lot)
+  }
   function pairBy(fits: (row: Row, lot: Stored) => boolean): void {
     for (const row of openRows)
       for (const lot of openLots) {
         if (!fits(row, lot)) continue
-        pairs.push([row, lot])
-        openRows.delete(row)
-        openLots.delete(lot)
+        pair(row, lot)
         break
       }
   }
@@ -44,7 +58,11 @@ export function pairNamesakes(
   }
   if (lots.length > 1 && lots.length <= candidatesMax)
     pairBy((row, lot) => isAlike(row, lot) && countChanges(row, lot, amounts) === 0)
-  pairBy(isAlike)
+  const alike = groupItems([...openLots].reverse(), joinMarks)
+  for (const row of openRows) {
+    const lot = alike.get(joinMarks(row))?.pop()
+    if (lot !== undefined) pair(row, lot)
+  }
   if (openRows.size <= candidatesMax && openLots.size <= candidatesMax)
     for (const _pass of [1, 2]) pairBy(isBest)
   return pairs

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { Random } from '../../../lib/runtime/random.ts'
 import { readCatalogueFile } from './catalogue-file.ts'
 import { type Comparison, compareLots } from './compare-lots.ts'
-import type { SaleLot } from './lots.ts'
+import type { Match, SaleLot } from './lots.ts'
 import { proposeMapping } from './mapping.ts'
 import { withAnswers } from './numbering.ts'
 import { readLots } from './read-lots.ts'
@@ -16,6 +16,7 @@ interface Item {
   readonly title: string
   readonly description?: string
   readonly reserve?: number
+  readonly isWithdrawn?: boolean
 }
 
 const currency = 'USD'
@@ -23,9 +24,9 @@ const firstRow = 2
 const list = (...titles: string[]): Item[] =>
   titles.map((title, at) => ({ lot: `${at + 1}`, number: at + 1, title }))
 
-/** With `hasPhotos`, each lot has something of its own that no file restates. */
+/** With `hasPhotos`, each lot shows something that no file restates. Its hidden bids and holds never show. */
 const store = (items: readonly Item[], hasPhotos = false): SaleLot[] =>
-  items.map(({ description, lot = '', reserve, title }) => {
+  items.map(({ description, isWithdrawn, lot = '', reserve, title }) => {
     const item = {
       ...(description && { description }),
       ...(hasPhotos && { images: [{ url: `/pictures/uploads/${lot}.jpg` }] }),
@@ -34,7 +35,8 @@ const store = (items: readonly Item[], hasPhotos = false): SaleLot[] =>
       ...(Object.keys(item).length > 0 && { item }),
       ...(reserve && { reserve: 100 * reserve }),
     }
-    return { lot, title, openingBid: 1_000, tags: [], status: 'open', hasBids: false, ...details }
+    const status = isWithdrawn ? 'cancelled' : 'scheduled'
+    return { lot, title, openingBid: 1_000, tags: [], status, hasBids: false, ...details }
   })
 
 async function compare(
@@ -42,16 +44,17 @@ async function compare(
   existing: readonly SaleLot[],
   isNumbered: boolean,
   answers: ReadonlyMap<number, string> = new Map(),
+  match?: Match,
 ): Promise<Comparison> {
   const rows = [
     ['Lot', 'Title', 'Opening bid', 'Reserve', 'Description'],
     ...items.map(({ description, number, reserve, title }) => [number, title, 10, reserve, description]),
   ]
   const text = rows.map((cells) => cells.slice(isNumbered ? 0 : 1).join()).join('\n')
-  const file = await readCatalogueFile(Buffer.from(text), { currency })
-  const read = readLots(file, proposeMapping(file, { currency, unknown: 'public', existing }))
+  const file = await readCatalogueFile(Buffer.from(text), { currency, encoding: 'utf-8' })
+  const read = readLots(file, proposeMapping(file, { currency, existing }))
   expect(read.errors).toEqual([])
-  return compareLots(withAnswers(read.lots, answers), { currency, existing })
+  return compareLots(withAnswers(read.lots, answers, match), { currency, existing })
 }
 
 const listChanged = ({ lots }: Comparison): string[] =>
@@ -84,24 +87,68 @@ describe('CLI41 a list with other numbers', () => {
   const renumber = (...numbers: number[]): Item[] =>
     items.map((item, at) => ({ ...item, number: numbers[at] ?? 0 }))
 
-  it('is questioned where it would double a lot', async () => {
-    const { errors } = await compare(renumber(1, 2, 4, 5), store(items), true)
-    expect(errors).toMatchObject([
+  it.each([
+    [1, 2, 4, 5],
+    [2, 1, 3, 4],
+  ])('is one question, which one answer settles: %j %j %j %j', async (...numbers) => {
+    const file = renumber(...numbers)
+    for (const match of [undefined, 'numbers'] as const)
+      expect((await compare(file, store(items), true, new Map(), match)).errors).toMatchObject([
+        { code: 'lots_moved', detail: '2', answers: ['items', 'rows'] },
+      ])
+
+    const settled = await compare(file, store(items), true, new Map(), 'items')
+    expect([settled.errors, listChanged(settled)]).toEqual([[], []])
+  })
+
+  it('can be settled row by row, and gives no lot to two rows', async () => {
+    const file = renumber(1, 2, 4, 5)
+    expect((await compare(file, store(items), true, new Map(), 'rows')).errors).toMatchObject([
       { row: 4, answers: ['3', '4', 'new'] },
       { row: 5, answers: ['4', 'new'] },
     ])
-  })
-
-  it('renumbers lots that it replaces whole, but leaves no photo with another item', async () => {
-    const swapped = renumber(2, 1, 3, 4)
-    expect(listChanged(await compare(swapped, store(items), true))).toEqual(['1 changed', '2 changed'])
-    expect((await compare(swapped, store(items, true), true)).errors).toMatchObject([{ row: 2 }, { row: 3 }])
-  })
-
-  it('gives no lot to two rows', async () => {
     const answers = new Map([4, 5].map((row) => [row, '4']))
-    const { errors } = await compare(renumber(1, 2, 4, 5), store(items), true, answers)
-    expect(errors).toMatchObject([{ row: 5, answers: ['new'] }])
+    expect(listChanged(await compare(file, store(items), true, answers))).toEqual(['4 changed', '5 added'])
+  })
+
+  it('asks before another item replaces a lot, but not about a corrected title', async () => {
+    const retitle = (title: string): Item[] => items.with(1, { number: 2, title })
+    expect((await compare(retitle('Kite'), store(items), true)).errors).toMatchObject([
+      { row: 3, answers: ['2', 'new'] },
+    ])
+    expect(listChanged(await compare(retitle('Brass oil lamp'), store(items), true))).toEqual(['2 changed'])
+  })
+
+  it('reads "Closes with" by the numbers of the file', async () => {
+    const text = 'Lot,Title,Opening,Closes with\n1,Kite,10,\n2,Oak table,10,3\n3,Brass lamp,10,'
+    const file = await readCatalogueFile(Buffer.from(text), { currency })
+    const { lots } = readLots(file, proposeMapping(file, { currency }))
+    const compared = await compareLots(withAnswers(lots, new Map(), 'items'), {
+      currency,
+      existing: store(items),
+    })
+    const grouped = compared.lots.filter(({ terms }) => terms.closingGroup !== undefined)
+    expect(grouped.map(({ terms }) => terms.title)).toEqual(['Oak table', 'Brass lamp'])
+  })
+})
+
+describe('CLI41 forty numbered heifers', () => {
+  const heifers = list(...Array(40).fill('Heifer')).map((item, at) => ({ ...item, reserve: 50 + (at % 5) }))
+  const repriced = heifers.map((item, at) => (at < 2 ? { ...item, reserve: item.reserve + 1 } : item))
+  const added = { number: 41, title: 'Heifer', reserve: 70 }
+
+  it('get new prices, or another heifer, without a question', async () => {
+    expect(listChanged(await compare(repriced, store(heifers), true))).toEqual(['1 changed', '2 changed'])
+    expect(listChanged(await compare([...heifers, added], store(heifers), true))).toEqual(['41 added'])
+  })
+
+  it('get both after one question', async () => {
+    const file = [...repriced, added]
+    expect((await compare(file, store(heifers), true)).errors).toMatchObject([
+      { answers: ['items', 'numbers', 'rows'] },
+    ])
+    const settled = await compare(file, store(heifers), true, new Map(), 'numbers')
+    expect(listChanged(settled)).toEqual(['1 changed', '2 changed', '41 added'])
   })
 })
 
@@ -114,7 +161,13 @@ describe('CLI41 after random edits, insertions, removals and new numbers', () =>
     const insert = (item: Item): unknown => items.splice(random.below(items.length + 1), 0, item)
     for (let vans = 2 + random.below(3); vans > 0; vans--) insert({ title: 'Panel van' })
     for (const description of ['Bakery', 'Day spa']) insert({ title: 'Gift card', description })
-    return items.map((item, at) => ({ ...item, lot: `${at + 1}`, number: at + 1 }))
+    const withdrawn = items.filter(({ title }) => titles.includes(title))[random.below(2 * titles.length)]
+    return items.map((item, at) => ({
+      ...item,
+      lot: `${at + 1}`,
+      number: at + 1,
+      isWithdrawn: item === withdrawn,
+    }))
   }
 
   function drawFile(random: Random, sale: readonly Item[]): Item[] {
@@ -144,6 +197,7 @@ describe('CLI41 after random edits, insertions, removals and new numbers', () =>
   it.each([
     { isNumbered: false, hasPhotos: false },
     { isNumbered: false, hasPhotos: true },
+    { isNumbered: true, hasPhotos: false },
     { isNumbered: true, hasPhotos: true },
   ])('a row changes only its own lot, and doubles none: %j', async ({ hasPhotos, isNumbered }) => {
     const counts = { asked: 0, unasked: 0 }
@@ -156,6 +210,10 @@ describe('CLI41 after random edits, insertions, removals and new numbers', () =>
 
       const answers = new Map<number, string>()
       let compared = await compare(file, existing, isNumbered)
+      const isAsked = compared.errors.length > 0
+      const match = compared.errors[0]?.code === 'lots_moved' ? 'items' : undefined
+      if (isNumbered) expect(compared.errors.length, scene).toBeLessThan(2)
+      if (match) compared = await compare(file, existing, isNumbered, answers, match)
       while (compared.errors.length > 0) {
         for (const { answers: offered, row = 0 } of compared.errors) {
           const truth = file[row - firstRow]?.lot ?? 'new'
@@ -163,15 +221,34 @@ describe('CLI41 after random edits, insertions, removals and new numbers', () =>
           expect(answers.has(row), scene).toBe(false)
           answers.set(row, truth)
         }
-        compared = await compare(file, existing, isNumbered, answers)
+        compared = await compare(file, existing, isNumbered, answers, match)
       }
-      counts[answers.size > 0 ? 'asked' : 'unasked'] += 1
+      counts[isAsked ? 'asked' : 'unasked'] += 1
 
       expect(compared.lots, scene).toHaveLength(file.length)
-      for (const { outcome, row, stored } of compared.lots)
-        if (outcome !== 'unchanged')
-          expect(stored?.lot, `row ${row}, ${scene}`).toBe(file[row - firstRow]?.lot)
+      for (const { lot, outcome, row, stored } of compared.lots) {
+        const item = file[row - firstRow] as Item
+        // Identical vans may change places while nothing about them changes.
+        if (outcome !== 'unchanged' || item.title !== 'Panel van')
+          expect(stored?.lot, `row ${row}, lot ${lot}, ${scene}`).toBe(item.lot)
+      }
     }
     expect(Math.min(counts.asked, counts.unasked)).toBeGreaterThan(15)
+  })
+
+  it('a numbered file whose rows have not moved gets no question', async () => {
+    for (let seed = 0; seed < 100; seed++) {
+      const random = new Random(Number(process.env['TEST_SEED'] ?? 1) * 1_000 + seed, 1)
+      const sale = drawSale(random)
+      const edited = sale.map((item, at) => {
+        const edits = [{}, { reserve: 20 + random.below(3) }, { description: `Fault ${at}` }]
+        return { ...item, ...edits[random.below(edits.length)] }
+      })
+      const { errors, lots } = await compare([...edited, { number: 99, title: 'Violin' }], store(sale), true)
+      expect([errors, lots.map(({ stored }) => stored?.lot)], `seed ${seed}`).toEqual([
+        [],
+        [...sale.map(({ lot }) => lot), undefined],
+      ])
+    }
   })
 })

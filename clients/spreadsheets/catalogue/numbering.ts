@@ -6,7 +6,7 @@
 import { isSimilar } from '../../../protocol/office/same-title.ts'
 import { nextLotNumber } from '../../../protocol/sales/lots.ts'
 import type { RowFix } from '../tables/fixes.ts'
-import { cellAt, quote, type Table } from '../tables/table.ts'
+import { cellAt, type Table } from '../tables/table.ts'
 import { type AmountReader, readLotNumber } from './cell-values.ts'
 import { RetitledLots } from './earlier-imports.ts'
 import {
@@ -18,14 +18,13 @@ import {
   isAlike,
   type Row,
   type Stored,
-  score,
   toItem,
 } from './likeness.ts'
-import type { FileLot, SaleLot } from './lots.ts'
+import type { FileLot, Match, SaleLot } from './lots.ts'
 import { checkMovedRows } from './moved-rows.ts'
 import { pairNamesakes, Rivals } from './namesakes.ts'
 import { titleKey } from './photos.ts'
-import { cellProblem, type Problem } from './problems.ts'
+import type { Problem } from './problems.ts'
 
 /** An edited lot may have had any title before. */
 export const mayBeSameItem = (row: FileLot, { title, version = 1 }: SaleLot): boolean =>
@@ -36,50 +35,11 @@ export function identifyLots(
   existing: readonly SaleLot[],
   amounts: AmountReader,
 ): Identified {
+  if (!lots[0]?.isNumbered) return checkMovedRows(lots, existing)
+
   const rows = lots.map(toItem)
   const stored = existing.map(toItem)
-  if (lots[0]?.isNumbered) return numberRows(rows, stored, matchRows(rows, stored, amounts), amounts)
-
-  const settled = checkMovedRows(rows, stored, amounts)
-  if (!existing.some(({ hasBids }) => hasBids)) return settled
-
-  const checked = checkNumbers(settled.lots.map(toItem), stored)
-  return { lots: checked.lots, questions: [...settled.questions, ...checked.questions] }
-}
-
-/** Finds the rows that have the number of a lot with bids, but describe another item. */
-function checkNumbers(rows: readonly Row[], existing: readonly Stored[]): Identified {
-  const byNumber = new Map(existing.map((stored) => [stored.lot.lot, stored]))
-  const rowsByTitle = groupByTitle(rows)
-  const storedByTitle = groupByTitle(existing)
-  const questions: Problem[] = []
-  const kept = rows.filter((row) => {
-    const { answer, isWithdrawn, lot, title } = row.lot
-    const stored = byNumber.get(lot)
-    if (
-      !stored?.lot.hasBids ||
-      stored.lot.status === 'cancelled' ||
-      title === undefined ||
-      isWithdrawn ||
-      answer === lot
-    )
-      return true
-    const own = score(row, stored)
-    const isOther =
-      row.title === stored.title
-        ? own < row.marks.size + (row.description ? 1_000 : 0) &&
-          (storedByTitle.get(row.title)?.some((other) => score(row, other) > own) ||
-            rowsByTitle.get(row.title)?.some((other) => score(other, stored) > own))
-        : !isSimilar(row.title, stored.title) || storedByTitle.has(row.title) || rowsByTitle.has(stored.title)
-    if (!isOther) return true
-    const cause = `may be another item than lot ${lot}, ${quote(stored.lot.title)}, which has bids: correct the number, or confirm that it is that lot`
-    questions.push({
-      ...cellProblem('lot_other_item', { row: row.lot.row, value: title }, cause, lot),
-      answers: [lot],
-    })
-    return false
-  })
-  return { lots: kept.map(({ lot }) => lot), questions }
+  return numberRows(rows, stored, matchRows(rows, stored, amounts), amounts)
 }
 
 const isGuarded = ({ lot }: Stored): boolean => lot.hasBids || lot.status === 'cancelled'
@@ -186,9 +146,17 @@ function numberRows(
   return { lots, questions }
 }
 
-/** Gives the rows their answers, which are by row number. */
-export const withAnswers = (lots: readonly FileLot[], answers: ReadonlyMap<number, string>): FileLot[] =>
-  lots.map((lot) => (answers.get(lot.row) ? { ...lot, answer: answers.get(lot.row) as string } : lot))
+/** Gives the rows their answers, which are by row number, and the answer for the whole file. */
+export function withAnswers(
+  lots: readonly FileLot[],
+  answers: ReadonlyMap<number, string>,
+  match?: Match,
+): FileLot[] {
+  return lots.map((lot) => {
+    const answer = answers.get(lot.row)
+    return { ...lot, ...(answer && { answer }), ...(match && { match }) }
+  })
+}
 
 /** Gives each repeated number the first letter that the file does not use, so that a second 12 becomes 12A. */
 export function letterRepeats({ columns, rows }: Table, errors: readonly Problem[]): [number, RowFix][] {

@@ -46,7 +46,8 @@ type ErrorCode =
   | 'group_too_large'
   // Questions, which the user settles with one of the problem's `answers`.
   | 'lot_ambiguous'
-  | 'lot_other_item'
+  // About the whole file. `detail` is the number of rows in doubt, and `value` the first one's title.
+  | 'lots_moved'
 
 /** Where a notice covers several rows, `row` is the first and `detail` is their number. */
 type NoticeCode =
@@ -78,7 +79,7 @@ export interface Problem extends Notice<ErrorCode | NoticeCode | TableNoticeCode
   readonly heading?: string
   readonly field?: string
   readonly detail?: string
-  /** The values of `FileLot.answer` that the row can take. */
+  /** The values of `FileLot.answer` that the row can take, or those of `FileLot.match` if there is no row. */
   readonly answers?: readonly string[]
   /** For `lot_repeated`: `Mapping.joinsRows` would make one lot of the rows. */
   readonly mayJoin?: true

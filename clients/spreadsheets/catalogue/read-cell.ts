@@ -27,7 +27,7 @@ import {
   splitTags,
 } from './cell-values.ts'
 import { readClosingTime } from './closing-times.ts'
-import { type StoredField, storedFields } from './fields.ts'
+import { listStoredIn, type StoredField, storedFields } from './fields.ts'
 import { matchHeading } from './headings.ts'
 import { isObject } from './lots.ts'
 import { type MappedColumn, withoutPrefix } from './mapping.ts'
@@ -152,7 +152,10 @@ function readDetail(cursor: RowCursor, column: MappedColumn, draft: Draft, name:
       draft.facts['value'] = readValue(cursor, column, text)
       return
     case 'private':
-      draft.private[name] = text
+      // The consignor and the other known texts are stored under names in lower case.
+      draft.private[
+        listStoredIn('private').find((field) => field.name === name.toLowerCase())?.name ?? name
+      ] = text
       return
     default:
       readStored(cursor, column, draft, text)

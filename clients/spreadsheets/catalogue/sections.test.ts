@@ -14,7 +14,7 @@ async function read(heading: string, cells: readonly string[], sections?: Sectio
   const file = await readCatalogueFile(Buffer.from([`Lot,Title,Opening,${heading}`, ...rows].join('\n')), {
     currency: 'USD',
   })
-  const mapping = proposeMapping(file, { currency: 'USD', unknown: 'public', sections })
+  const mapping = proposeMapping(file, { currency: 'USD', sections })
   return readLots(file, { ...mapping, sale: { ...(sections && { sections }) } })
 }
 
@@ -31,7 +31,7 @@ test('an unknown section is an error that lists the known ones', async () => {
   expect(errors).toMatchObject([{ code: 'section_unknown', row: 3, detail: 'Rosé table, Live' }])
 })
 
-test('a column stays a fact if the sale has no sections, or a vague heading names none', async () => {
-  expect((await read('Section', ['Stalls'])).lots).toMatchObject([{ facts: { Section: 'Stalls' } }])
-  expect((await read('Type', ['Voucher'], gala)).lots).toMatchObject([{ facts: { Type: 'Voucher' } }])
+test('a column stays a detail if the sale has no sections, or a vague heading names none', async () => {
+  expect((await read('Section', ['Stalls'])).lots).toMatchObject([{ private: { Section: 'Stalls' } }])
+  expect((await read('Type', ['Voucher'], gala)).lots).toMatchObject([{ private: { Type: 'Voucher' } }])
 })

@@ -117,10 +117,12 @@ describe('a bid stays on its item', () => {
   it.each([
     [`${head}\nGift card,Cinema,5`, 'lot_ambiguous'],
     [`${head}\nGift card,Cinema,5\nGift card,Bakery,5`, 'lot_ambiguous'],
-    [`lot,${head}\n2,Gift card,Bakery,5\n1,Gift card,Day spa,5`, 'lot_other_item'],
-    [`lot,${head}\n2,Kite,,5`, 'lot_other_item'],
+    [`lot,${head}\n2,Gift card,Bakery,5\n1,Gift card,Day spa,5`, 'lots_moved'],
+    [`lot,${head}\n2,Kite,,5`, 'lot_ambiguous'],
   ])('because %j is a question', async (text, code) => {
-    expect((await readText(text, { existing })).errors).toMatchObject([{ code, row: 2 }])
+    expect((await readText(text, { existing })).errors).toMatchObject([
+      code === 'lots_moved' ? { code } : { code, row: 2 },
+    ])
   })
 })
 

@@ -1,4 +1,4 @@
-import { strToU8, Zip, ZipDeflate, zipSync } from 'fflate'
+import { strFromU8, strToU8, unzipSync, Zip, ZipDeflate, zipSync } from 'fflate'
 import { describe, expect, it } from 'vitest'
 import { buildWorkbook, textRow } from '../testing/workbook.ts'
 import { readTable } from './read-table.ts'
@@ -41,17 +41,51 @@ describe('CSV', () => {
     const text = 'Lot,Title\n1,Child’s chair – Sèvres €40\n'
     const western = latin('Lot,Title\n1,Child\x92s chair \x96 S\xE8vres \x8040\n')
     const utf16 = (mark: string) => Buffer.from(mark + text, 'utf16le')
-    for (const file of [text, `\uFEFF${text}`, utf16('\uFEFF'), utf16(''), utf16('\uFEFF').swap16(), western])
+    for (const file of [text, `\uFEFF${text}`, utf16('\uFEFF'), utf16(''), utf16('\uFEFF').swap16()])
       expect(grid(await read(file))).toEqual([[2, '1', 'Child’s chair – Sèvres €40']])
-    expect(codes(await read(western))).toEqual(['encoding_guessed'])
-    expect(codes(await read(western, { encoding: 'windows-1252' }))).toEqual([])
+    const named = await read(western, { encoding: 'windows-1252' })
+    expect([grid(named), codes(named)]).toEqual([
+      [[2, '1', 'Child’s chair – Sèvres €40']],
+      ['encoding_guessed'],
+    ])
   })
 
-  it('is refused in another encoding until that is named', async () => {
-    const cyrillic = latin('Lot,Title\n1,\xD7\xE0\xF1\xFB\n')
-    for (const file of [cyrillic, latin('Lot,Title\n1,Jos\x8E\n'), 'Lot,Title\n1,Jos\uFFFD\n'])
-      await expect(read(file)).rejects.toMatchObject({ code: 'encoding', place: { row: 2 } })
-    expect(grid(await read(cyrillic, { encoding: 'windows-1251' }))).toEqual([[2, '1', 'Часы']])
+  it.each([
+    ['windows-1251', '\xD1\xF2\xE0\xF0\xE8\xED\xED\xFB\xE5 \xF7\xE0\xF1\xFB', 'Старинные часы'],
+    ['windows-1250', 'D\xF8ev\xECn\xE1 sk\xF8\xED\xF2 z o\xF8echu', 'Dřevěná skříň z ořechu'],
+    ['windows-1252', 'Jarr\xF3n y l\xE1mpara de ara\xF1a', 'Jarrón y lámpara de araña'],
+  ])('is detected as %s, and the note quotes what was read', async (encoding, bytes, title) => {
+    const table = await read(latin(`Lot,Title\n1,${bytes}\n`))
+    expect(grid(table)).toEqual([[2, '1', title]])
+    expect(table.notices[0]?.message).toContain(`${encoding}: "${title}"`)
+  })
+
+  it('follows a byte-order mark, then a named character set, and refuses what that cannot read', async () => {
+    const mac = latin('Lot,Title\n1,Jos\x8E\n')
+    expect(grid(await read(mac, { encoding: 'macintosh' }))).toEqual([[2, '1', 'José']])
+    expect(grid(await read('\uFEFFLot,Title\n1,José', { encoding: 'macintosh' }))).toEqual([[2, '1', 'José']])
+    for (const file of [mac, 'Lot,Title\n1,Jos\uFFFD\n'])
+      await expect(read(file, { encoding: 'utf-8' })).rejects.toMatchObject({
+        code: 'encoding',
+        place: { row: 2 },
+      })
+  })
+
+  it('shows a rare accent far down a long file', async () => {
+    const plain = `1,${'Oak table '.repeat(30)}\n`.repeat(900)
+    expect((await read(`Lot,Title\n${plain}2,Sèvres`)).accented).toEqual(['Sèvres'])
+    const cafes = Array.from({ length: 30 }, (_, at) => `${at},Café ${at}\n`).join('')
+    expect((await read(`Lot,Title\n${cafes}${plain}2,Dvořák`)).accented).toContain('Dvořák')
+  })
+
+  it.each([
+    ['Lot\tTitle\tPrice\n\n1\t"Dusk" in oils\t5\n', '"Dusk" in oils'],
+    ['Lot,Title\n\n1,"Clock, oak\n2,"Rug"\n', '"Clock, oak'],
+  ])('is refused with the cell whose quotes are wrong: %j', async (file, value) => {
+    await expect(read(file)).rejects.toMatchObject({
+      message: expect.stringContaining(value),
+      place: { row: 3, column: 'B', value },
+    })
   })
 
   it('keeps and reports cells without a heading and columns with one name', async () => {
@@ -93,6 +127,25 @@ describe('a workbook', () => {
       },
     )
     expect(grid(await read(file))).toEqual([[9, text]])
+  })
+
+  it('is read with parts in UTF-16, and with a photo whose bytes look like a part', async () => {
+    const chunks: Uint8Array[] = []
+    const zip = new Zip((_, chunk) => chunks.push(chunk))
+    const parts = unzipSync(buildWorkbook({ Lots: textRow(1, 'Title') + textRow(2, 'Sèvres') }))
+    const files = Object.entries(parts).map(
+      ([name, xml]) => [name, Buffer.from(`\uFEFF${strFromU8(xml)}`, 'utf16le')] as const,
+    )
+    for (const [name, bytes] of [
+      ['xl/media/1.jpg', latin('photo PK\x03\x04'.repeat(20))] as const,
+      ...files,
+    ]) {
+      const part = new ZipDeflate(name, { level: 0 })
+      zip.add(part)
+      part.push(bytes, true)
+    }
+    zip.end()
+    expect(grid(await read(Buffer.concat(chunks)))).toEqual([[2, 'Sèvres']])
   })
 
   it('counts dates from 1904 if it says so', async () => {
@@ -137,12 +190,16 @@ it('refuses too many rows, far columns, and a workbook that expands without sayi
   const filler = strToU8(`<a>${' '.repeat(2 ** 20)}</a>`)
   for (let count = 0; count <= 65; count += 1) part.push(filler, count === 65)
   zip.end()
+  const bomb = Buffer.concat(chunks)
+  const understated = Buffer.from(bomb)
+  understated.writeUInt32LE(100, bomb.lastIndexOf('PK\x01\x02') + 24)
   for (const file of [
     `Lot\n${'1\n'.repeat(600_000)}`,
     `Lot\n${'1\n'.repeat(1_001)}`,
     buildWorkbook({ long: '<row><c><v>1</v></c></row>'.repeat(2_000) }),
     buildWorkbook({ wide: '<row><c r="XFD1"><v>1</v></c></row>' }),
-    Buffer.concat(chunks),
+    bomb,
+    understated,
   ])
     await expect(read(file)).rejects.toMatchObject({ code: 'too_large' })
 })

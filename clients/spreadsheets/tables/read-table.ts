@@ -1,8 +1,8 @@
 /**
  * Reads a table from the bytes of an .xlsx or CSV file, in Node and in browsers.
  *
- * The content decides the format, because file names often lie. Import this module on demand; it loads the workbook
- * libraries only when it is given a workbook.
+ * The content decides the format, because file names often lie. Import this module on demand; it loads the libraries for
+ * workbooks and for detecting a character set only when a file needs them.
  */
 import { readCsvSheet } from './csv-sheet.ts'
 import { decodeTable } from './decode.ts'
@@ -51,7 +51,7 @@ const signatures: readonly (readonly [start: string, message: string])[] = [
 /** Rejects with `TableError`. */
 export async function readTable(bytes: Uint8Array, options: TableOptions): Promise<Table> {
   const { isHeading, rowsMax } = options
-  const { sheets, notices } = await readSheets(bytes, options)
+  const { accented, sheets, notices } = await readSheets(bytes, options)
   const filled = sheets.flatMap((sheet) => {
     const header = findHeader(sheet.rows, isHeading)
     return header === undefined ? [] : [{ sheet, header }]
@@ -70,7 +70,12 @@ export async function readTable(bytes: Uint8Array, options: TableOptions): Promi
     const message = `only sheet ${quote(table.sheet ?? '')} was read, but sheet ${quote(value)} also has data`
     return { code: 'sheet_skipped', message, value }
   })
-  return { ...table, otherSheets, notices: [...notices, ...skipped, ...table.notices] }
+  return {
+    ...table,
+    ...(accented && { accented }),
+    otherSheets,
+    notices: [...notices, ...skipped, ...table.notices],
+  }
 }
 
 /** An error names the sheet, because the user may have meant another one. */
@@ -84,7 +89,7 @@ async function readChosenSheet(bytes: Uint8Array, options: TableOptions, sheet: 
 async function readSheets(
   bytes: Uint8Array,
   { csvBytesMax, encoding, isHeading, rowsMax, sheet }: TableOptions,
-): Promise<{ sheets: readonly Sheet[]; notices: readonly Notice[] }> {
+): Promise<{ sheets: readonly Sheet[]; notices: readonly Notice[]; accented?: readonly string[] }> {
   const start = String.fromCharCode(...bytes.subarray(0, 8))
   const isWorkbook = start.startsWith('PK\x03\x04')
   const raised = isWorkbook ? undefined : csvBytesMax
@@ -97,16 +102,16 @@ async function readSheets(
   const limit = new SizeLimit(rowsMax, raised)
   if (isWorkbook) {
     const { readWorkbook } = await import('./workbook.ts')
-    return { sheets: readWorkbook(bytes, limit, sheet), notices: [] }
+    return { sheets: await readWorkbook(bytes, limit, sheet), notices: [] }
   }
   for (const [signature, message] of signatures)
     if (start.startsWith(signature)) throw new TableError('unsupported_format', message)
-  const { text, notices } = decodeTable(bytes, encoding)
+  const { accented, notices, text } = await decodeTable(bytes, encoding)
   if (/^\s*<(\?xml|!doctype|html|table|meta)\b/i.test(text.slice(0, 1024)))
     throw new TableError(
       'unsupported_format',
       'this is a web page or an XML file: open it in your spreadsheet program and save it as .xlsx or CSV',
     )
   if (sheet !== undefined) throw new TableError('sheet_not_found', 'this is a CSV file, which has no sheets')
-  return { sheets: [readCsvSheet(text, isHeading, limit)], notices }
+  return { sheets: [readCsvSheet(text, isHeading, limit)], notices, accented }
 }

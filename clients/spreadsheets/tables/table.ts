@@ -71,6 +71,8 @@ export interface Table {
   readonly headerRow: number
   /** CSV only: the number of fields in the header, empty ones included. */
   readonly fieldCount?: number
+  /** Text files only: some fields with characters outside ASCII, which show whether the character set is right. */
+  readonly accented?: readonly string[]
   /** Every column that has a heading or a value. Two columns can have the same heading. */
   readonly columns: readonly Column[]
   /** The rows below the header that have a value. */

@@ -4,9 +4,10 @@
  *
  * A part is inflated and parsed in small steps and never held whole, so a file that expands to gigabytes is refused early.
  */
-import { Inflate, Unzip, UnzipPassThrough } from 'fflate'
+import { getBOMEncoding, TextDecoder } from '@exodus/bytes/encoding-browser.js'
+import { Uint8ArrayReader, ZipReader } from '@zip.js/zip.js/lib/zip-core-custom.js'
+import { Inflate } from 'fflate'
 import { Parser } from 'saxen'
-import { createDecoder } from './decode.ts'
 import { TableError } from './table.ts'
 
 /** All parts that are read, together. A catalogue of 10,000 lots in 30 columns needs about a quarter of this. */
@@ -14,6 +15,8 @@ const expandedBytesMax = 64 * 1024 * 1024
 /** Deflate expands at most about 1,000 times, so one step yields at most 4 MB. */
 const stepBytes = 4096
 const deflate = 8
+/** As many as an ordinary ZIP directory can list. */
+const partsMax = 65_535
 
 /** Names have no namespace prefix. */
 export interface XmlVisitor {
@@ -26,14 +29,16 @@ export interface XmlVisitor {
 
 interface Part {
   readonly isDeflated: boolean
-  /** What the file claims, if anything. */
-  readonly size: number | undefined
-  readonly chunks: Uint8Array[]
+  /** What the directory claims. */
+  readonly size: number
+  readonly data: Uint8Array
 }
 
-/** Hands over deflated data as it is, so that only the parts that are needed get inflated. */
-class KeepDeflated extends UnzipPassThrough {
-  static override compression = deflate
+/** A part's data follows its header, which has 30 bytes and then a name and a field whose lengths it gives. */
+function findData(bytes: Uint8Array, headerAt: number, length: number): Uint8Array {
+  const header = new DataView(bytes.buffer, bytes.byteOffset + headerAt, 30)
+  const start = headerAt + 30 + header.getUint16(26, true) + header.getUint16(28, true)
+  return bytes.subarray(start, start + length)
 }
 
 const localName = (name: string): string => name.slice(name.indexOf(':') + 1)
@@ -48,18 +53,20 @@ export class WorkbookParts {
   readonly #parts = new Map<string, Part>()
   #expandedBytes = 0
 
-  constructor(bytes: Uint8Array) {
-    const archive = new Unzip((file) => {
-      const part: Part = { isDeflated: file.compression === deflate, size: file.originalSize, chunks: [] }
-      this.#parts.set(file.name.replaceAll('\\', '/').toLowerCase(), part)
-      file.ondata = (error, chunk) => {
-        if (error) throw error
-        part.chunks.push(chunk)
-      }
-      file.start()
-    })
-    archive.register(KeepDeflated)
-    archive.push(bytes, true)
+  /** Finds the parts by the archive's directory, because the bytes of a photo can look like the start of a part. */
+  static async open(bytes: Uint8Array): Promise<WorkbookParts> {
+    const parts = new WorkbookParts()
+    let count = 0
+    const archive = new ZipReader(new Uint8ArrayReader(bytes), { strictness: 'tolerant' })
+    for await (const entry of archive.getEntriesGenerator()) {
+      if (++count > partsMax) throw tooLarge()
+      parts.#parts.set(entry.filename.replaceAll('\\', '/').toLowerCase(), {
+        isDeflated: entry.compressionMethod === deflate,
+        size: entry.uncompressedSize,
+        data: findData(bytes, entry.offset, entry.compressedSize),
+      })
+    }
+    return parts
   }
 
   get paths(): readonly string[] {
@@ -70,23 +77,24 @@ export class WorkbookParts {
   visit(path: string, visitor: XmlVisitor): boolean {
     const part = this.#parts.get(path.toLowerCase())
     if (part === undefined) return false
-    if (visitor.hasEnough === undefined && this.#expandedBytes + (part.size ?? 0) > expandedBytesMax)
+    if (visitor.hasEnough === undefined && this.#expandedBytes + part.size > expandedBytesMax)
       throw tooLarge()
     const parser = createParser(visitor)
-    const decoder = createDecoder('utf-8')
+    let decoder: InstanceType<typeof TextDecoder> | undefined
     const parse = (bytes: Uint8Array): void => {
       this.#expandedBytes += bytes.length
       if (this.#expandedBytes > expandedBytesMax) throw tooLarge()
+      if (bytes.length === 0) return
+      decoder ??= new TextDecoder(getBOMEncoding(bytes) ?? 'utf-8', { fatal: true })
       parser.write(decoder.decode(bytes, { stream: true }))
     }
     const inflate = new Inflate(parse)
-    for (const chunk of part.chunks)
-      for (let at = 0; at < chunk.length; at += stepBytes) {
-        const step = chunk.subarray(at, at + stepBytes)
-        if (part.isDeflated) inflate.push(step)
-        else parse(step)
-        if (visitor.hasEnough?.()) return true
-      }
+    for (let at = 0; at < part.data.length; at += stepBytes) {
+      const step = part.data.subarray(at, at + stepBytes)
+      if (part.isDeflated) inflate.push(step)
+      else parse(step)
+      if (visitor.hasEnough?.()) return true
+    }
     parser.end()
     return true
   }

@@ -30,9 +30,13 @@ interface SheetEntry {
  * Reads the sheet named `wanted`, or the only one. Of several sheets it reads just enough to find their headers, and marks
  * them `isPartial`, so that the size of a sheet that nobody wants does not matter.
  */
-export function readWorkbook(bytes: Uint8Array, limit: SizeLimit, wanted?: string): readonly Sheet[] {
+export async function readWorkbook(
+  bytes: Uint8Array,
+  limit: SizeLimit,
+  wanted?: string,
+): Promise<readonly Sheet[]> {
   try {
-    const parts = new WorkbookParts(bytes)
+    const parts = await WorkbookParts.open(bytes)
     const { entries, is1904, pathOf } = readIndex(parts)
     const styles = readNumberStyles(parts, pathOf('styles'), is1904)
     const chosen = chooseEntries(entries, wanted)

@@ -5,6 +5,22 @@ export const spanish: Readonly<Record<string, string>> = {
   'Correct the fair market value': 'Corregir el valor de mercado',
   'The lot is credited and goes on a new invoice. The price stays the same, and payments carry over.':
     'El lote se abona y pasa a una factura nueva. El precio no cambia y los pagos se conservan.',
+  Arabic: 'Árabe',
+  'Ask me about each row': 'Preguntarme por cada fila',
+  Baltic: 'Báltico',
+  'Bids, holds and pictures stay with their lots. If each item keeps its lot, new items get free numbers.':
+    'Las pujas, las retenciones y las fotos se quedan en sus lotes. Si cada artículo conserva su lote, los nuevos reciben números libres.',
+  'Change this if these words look wrong: {0}': 'Cámbialo si estas palabras se ven mal: {0}',
+  'Each item keeps its lot and number': 'Cada artículo conserva su lote y su número',
+  Greek: 'Griego',
+  Hebrew: 'Hebreo',
+  'How should rows be matched to lots?': '¿Cómo se asignan las filas a los lotes?',
+  Korean: 'Coreano',
+  'No row has moved: follow the file’s numbers': 'Ninguna fila se movió: usar los números del archivo',
+  'Rows that may be other items than the lots with their numbers: {0}.':
+    'Filas que pueden ser otros artículos que los lotes con sus números: {0}.',
+  'Traditional Chinese': 'Chino tradicional',
+  Turkish: 'Turco',
   Automatic: 'Automático',
   'Bidders see this.': 'Lo ven los postores.',
   'Bidders see: {0}.': 'Los postores ven: {0}.',

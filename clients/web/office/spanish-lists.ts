@@ -33,8 +33,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Leave the lot as it is': 'Dejar el lote como está',
   'Links in the workbook are left out. Only their text is read.':
     'Los enlaces del libro se omiten. Solo se lee su texto.',
-  'Lot {0} has bids, and this row may be another item. Correct the number, or confirm the lot.':
-    'El lote {0} tiene pujas y esta fila podría ser otro artículo. Corrige el número o confirma el lote.',
   'Middle name': 'Segundo nombre',
   'Open another row by its number': 'Abrir otra fila por su número',
   'Opening bid, as % of the value': 'Precio de salida, en % del valor',

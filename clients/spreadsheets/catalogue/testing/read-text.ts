@@ -8,6 +8,7 @@ import { readLots } from '../read-lots.ts'
 
 interface Options {
   readonly currency?: string
+  /** What the user answers about each unknown column. Default: `public`. */
   readonly unknown?: 'private' | 'public'
   readonly existing?: readonly SaleLot[]
   readonly joinsRows?: boolean
@@ -19,7 +20,13 @@ export async function readText(content: string | Uint8Array, options: Options = 
   const file = await readCatalogueFile(typeof content === 'string' ? Buffer.from(content) : content, {
     currency,
   })
-  const mapping = proposeMapping(file, { currency, unknown, existing })
+  const proposal = proposeMapping(file, { currency, existing })
+  const columns = proposal.columns.map(({ reason, ...column }) =>
+    reason === 'unknown' && unknown === 'public'
+      ? { ...column, target: unknown }
+      : { ...column, ...(reason && { reason }) },
+  )
+  const mapping = { ...proposal, columns }
   const read = readLots(file, { ...mapping, joinsRows: options.joinsRows === true })
   const compared = await compareLots(read.lots, { currency, existing, photos })
   return {

@@ -2,7 +2,14 @@
 import type { Signal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useRef } from 'preact/hooks'
-import { isObject, readItem, type SaleLot, toText } from '../../../spreadsheets/catalogue/lots.ts'
+import {
+  isObject,
+  type Match,
+  matches,
+  readItem,
+  type SaleLot,
+  toText,
+} from '../../../spreadsheets/catalogue/lots.ts'
 import type { Problem } from '../../../spreadsheets/catalogue/problems.ts'
 import { t } from '../../base/text.ts'
 import { Field } from '../../base/ui/form.tsx'
@@ -52,9 +59,7 @@ export function Questions({ answers, existing, problems }: QuestionsProps): JSX.
                 }}
               >
                 <option value="">
-                  {['lot_ambiguous', 'lot_other_item'].includes(problem.code)
-                    ? t`Choose…`
-                    : t`Leave the lot as it is`}
+                  {problem.code === 'lot_ambiguous' ? t`Choose…` : t`Leave the lot as it is`}
                 </option>
                 {problem.answers?.map((answer) => (
                   <option key={answer} value={answer}>
@@ -65,6 +70,57 @@ export function Questions({ answers, existing, problems }: QuestionsProps): JSX.
             )}
           </Field>
         ))}
+    </section>
+  )
+}
+
+const matchNames: Readonly<Record<string, string>> = {
+  items: t`Each item keeps its lot and number`,
+  numbers: t`No row has moved: follow the file’s numbers`,
+  rows: t`Ask me about each row`,
+}
+
+interface MatchQuestionProps {
+  readonly problems: readonly Problem[]
+  readonly match: Signal<Match | undefined>
+  /** Another answer discards those about single rows. */
+  readonly answers: Answers
+}
+
+/** The one question about a file whose rows seem to have moved. It stays after an answer, so that the answer can be changed. */
+export function MatchQuestion({ answers, match, problems }: MatchQuestionProps): JSX.Element | null {
+  const asked = useRef<Problem | undefined>(undefined)
+  asked.current = problems.find(({ code }) => code === 'lots_moved') ?? (match.value && asked.current)
+  const problem = asked.current
+  if (problem === undefined) return null
+  return (
+    <section class="stack">
+      <p class="office-warning" role="alert">
+        {describeProblem(problem)}
+      </p>
+      <Field
+        label={t`How should rows be matched to lots?`}
+        name="import-match"
+        hint={t`Bids, holds and pictures stay with their lots. If each item keeps its lot, new items get free numbers.`}
+      >
+        {(control) => (
+          <select
+            {...control}
+            value={match.value ?? ''}
+            onChange={({ currentTarget }) => {
+              match.value = matches.find((one) => one === currentTarget.value)
+              answers.value = new Map()
+            }}
+          >
+            <option value="">{t`Choose…`}</option>
+            {problem.answers?.map((answer) => (
+              <option key={answer} value={answer}>
+                {matchNames[answer]}
+              </option>
+            ))}
+          </select>
+        )}
+      </Field>
     </section>
   )
 }

@@ -15,7 +15,7 @@ import {
   spareColumn,
 } from '../../../spreadsheets/catalogue/catalogue-file.ts'
 import { compareLots } from '../../../spreadsheets/catalogue/compare-lots.ts'
-import type { SaleLot } from '../../../spreadsheets/catalogue/lots.ts'
+import type { Match, SaleLot } from '../../../spreadsheets/catalogue/lots.ts'
 import {
   isPublished,
   type MappedColumn,
@@ -36,13 +36,14 @@ import { Loaded } from '../../base/ui/load.tsx'
 import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 import { SelectField } from '../../staff/parts.tsx'
 import { Findings, readTableBytes } from '../findings.tsx'
+import { CharacterSetField } from './character-set.tsx'
 import { useColumnChoices } from './column-list.tsx'
 import { type AmountChoices, AmountOptions, type ColumnChoice, Columns } from './columns.tsx'
 import { GroupsAndUnits } from './groups-and-units.tsx'
 import { LotPreview } from './lot-preview.tsx'
 import { PhotoMatcher } from './photo-matcher.tsx'
 import { PhotoMatches, withoutContent } from './photos.tsx'
-import { type Answers, JoinQuestion, Questions } from './questions.tsx'
+import { type Answers, JoinQuestion, MatchQuestion, Questions } from './questions.tsx'
 import { type ImportProps, Review } from './review.tsx'
 import { RowFixes } from './row-fixes.tsx'
 import { describeProblem } from './words.ts'
@@ -82,16 +83,6 @@ function PhotosOnly(props: WithLots): JSX.Element {
   return <Lots {...props} read={read} />
 }
 
-const encodings = [
-  ['', t`Automatic`],
-  ['windows-1252', t`Western European (Windows)`],
-  ['macintosh', t`Western European (Mac)`],
-  ['windows-1250', t`Central European`],
-  ['windows-1251', t`Cyrillic`],
-  ['shift_jis', t`Japanese`],
-  ['gbk', t`Simplified Chinese`],
-] as const
-
 function FileSteps(props: WithLots & { readonly file: File }): JSX.Element {
   const sheet = useSignal('')
   const encoding = useSignal('')
@@ -108,31 +99,21 @@ function FileSteps(props: WithLots & { readonly file: File }): JSX.Element {
     first.value ??= table
     return table
   }, [sheet.value, encoding.value])
-  const { otherSheets = [], notices = [], sheet: firstSheet = '' } = first.value ?? {}
-  const isGuessed = notices.some(({ code }) => code === 'encoding_guessed')
+  const { otherSheets = [], sheet: firstSheet = '' } = first.value ?? {}
   return (
     <>
-      {(otherSheets.length > 0 || isGuessed) && (
-        <fieldset class="import-step field-pair" disabled={props.isBusy.value}>
-          {isGuessed ? (
-            <SelectField
-              label={t`Character set`}
-              name="import-encoding"
-              hint={t`Change this only if accents or symbols look wrong below.`}
-              value={encoding}
-              options={encodings}
-            />
-          ) : (
-            <SelectField
-              label={t`Sheet`}
-              name="import-sheet"
-              hint={t`Only this sheet is imported.`}
-              value={sheet}
-              options={[['', firstSheet], ...otherSheets.map((name) => [name, name] as const)]}
-            />
-          )}
-        </fieldset>
-      )}
+      <fieldset class="import-step field-pair" disabled={props.isBusy.value}>
+        <CharacterSetField value={encoding} file={props.file} read={read} />
+        {otherSheets.length > 0 && (
+          <SelectField
+            label={t`Sheet`}
+            name="import-sheet"
+            hint={t`Only this sheet is imported.`}
+            value={sheet}
+            options={[['', firstSheet], ...otherSheets.map((name) => [name, name] as const)]}
+          />
+        )}
+      </fieldset>
       {read.error === undefined ? (
         <Loaded from={read}>{(table) => <Mapped key={table.sheet} {...props} table={table} />}</Loaded>
       ) : (
@@ -159,6 +140,16 @@ function applyChoice(
   return made?.isEarlier && isPublished(chosen) && (column.isHidden || column.found) ? column : chosen
 }
 
+/** Opening bids that follow from values need a column, in which the user can correct them. */
+function addOpeningColumn(
+  columns: MappedColumn[],
+  table: CatalogueFile,
+  { valuePercent }: AmountChoices,
+): MappedColumn[] {
+  if (valuePercent === undefined || columns.some(({ target }) => target === 'opening')) return columns
+  return [...columns, { ...spareColumn(table, t`Opening bid`), target: 'opening', samples: [] }]
+}
+
 function Mapped(props: WithLots & { readonly table: CatalogueFile }): JSX.Element {
   const { existing, sale, table } = props
   const choices = useColumnChoices<ColumnChoice>('lots', table.columns)
@@ -167,30 +158,30 @@ function Mapped(props: WithLots & { readonly table: CatalogueFile }): JSX.Elemen
   const fixes = useSignal<Fixes>(new Map())
   const joinsRows = useSignal(false)
   const answers: Answers = useSignal(new Map())
+  const match = useSignal<Match | undefined>(undefined)
   const { columns, fixed, mapping, read } = useMemo(() => {
     const proposal = proposeMapping(applyFixes(table, fixes.value), {
       currency: sale.currency,
-      unknown: 'private',
       sections: sale.sections,
       charges: sale.charges,
       existing,
     })
     const columns = proposal.columns.map((column) => applyChoice(column, choices.find(column)))
-    const needsColumn =
-      amounts.value.valuePercent !== undefined && columns.every(({ target }) => target !== 'opening')
-    const spare: MappedColumn[] = needsColumn
-      ? [{ ...spareColumn(table, t`Opening bid`), target: 'opening', samples: [] }]
-      : []
     const mapping = {
       ...proposal,
       ...amounts.value,
       sale,
       joinsRows: joinsRows.value,
-      columns: [...columns, ...spare],
+      columns: addOpeningColumn(columns, table, amounts.value),
     }
     const fixed = applyFixes({ ...table, columns: mapping.columns }, fixes.value)
     const read = readLots(fixed, mapping)
-    return { columns, fixed, mapping, read: { ...read, lots: withAnswers(read.lots, answers.value) } }
+    return {
+      columns,
+      fixed,
+      mapping,
+      read: { ...read, lots: withAnswers(read.lots, answers.value, match.value) },
+    }
   }, [
     table,
     existing,
@@ -200,12 +191,14 @@ function Mapped(props: WithLots & { readonly table: CatalogueFile }): JSX.Elemen
     fixes.value,
     joinsRows.value,
     answers.value,
+    match.value,
   ])
   function addLetters(): void {
     fixes.value = addFixes(fixes.value, letterRepeats(fixed, read.errors))
   }
   const showFixes = (errors: readonly Problem[], notices: readonly Problem[]): JSX.Element => (
     <fieldset class="import-step stack" disabled={props.isBusy.value}>
+      <MatchQuestion problems={errors} match={match} answers={answers} />
       <Questions problems={[...errors, ...notices]} answers={answers} existing={existing} />
       {(joinsRows.value || errors.some(({ mayJoin }) => mayJoin)) && <JoinQuestion isJoined={joinsRows} />}
       {table.json === undefined && (
@@ -289,7 +282,8 @@ function Lots(props: LotsProps): JSX.Element {
         const notices = [...shown.read.notices, ...comparison.notices].filter(
           ({ code }) => code !== 'photo_unmatched' && code !== 'sheet_skipped',
         )
-        const general = errors.filter(({ row }) => row === undefined || !props.listsRows)
+        const faults = errors.filter(({ code }) => code !== 'lots_moved')
+        const general = faults.filter(({ row }) => row === undefined || !props.listsRows)
         const lots = comparison.lots.filter((lot) => mapping !== undefined || lot.photos.length > 0)
         return (
           <div class="import-step stack">
@@ -321,7 +315,7 @@ function Lots(props: LotsProps): JSX.Element {
             {mapping && <GroupsAndUnits lots={lots} existing={existing} currency={currency} />}
             <LotPreview lots={lots} currency={currency} showsDonors={props.showsDonors ?? sale.showsDonors} />
             {photos.length > 0 && shown.read.errors.length === 0 && <PhotoMatches {...comparison} />}
-            {errors.length > general.length && (
+            {faults.length > general.length && (
               <p class="fault">{t`To continue, correct or skip the rows with problems.`}</p>
             )}
             {errors.length === 0 && lots.length > 0 && (

@@ -95,8 +95,7 @@ const summaries: Readonly<Record<Code, string | ((detail: string, field: string)
   photo_unmatched: t`No picture matches a lot.`,
   lots_withdrawn: t`This lot was withdrawn, and stays so.`,
   lot_ambiguous: t`Which lot is this row?`,
-  lot_other_item: (lot) =>
-    t`Lot ${lot} has bids, and this row may be another item. Correct the number, or confirm the lot.`,
+  lots_moved: (rows) => t`Rows that may be other items than the lots with their numbers: ${rows}.`,
   lot_still_listed: (lot) => t`The file withdraws lot ${lot}, which is still in the sale.`,
   row_withdrawn: t`This row is left out because of its status.`,
   section_unknown: (titles) => t`Add this section to the sale first, or use one of these: ${titles}.`,

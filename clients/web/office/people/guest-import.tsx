@@ -19,6 +19,7 @@ import { tGuests } from '../../staff/house-words.ts'
 import { Contact, Name, SelectField } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { Findings, readTableBytes } from '../findings.tsx'
+import { CharacterSetField } from '../import/character-set.tsx'
 import { ColumnList, useColumnChoices } from '../import/column-list.tsx'
 import { RowFixes } from '../import/row-fixes.tsx'
 import { type SaleChoice, SaleField, useSaleId } from './fields.tsx'
@@ -34,9 +35,10 @@ function explain(error: unknown): never {
   throw error instanceof TableError ? new InputError(describeFinding(error)) : error
 }
 
-async function readFile(file: File, sheet: string): Promise<FileTable> {
+async function readFile(file: File, sheet: string, encoding: string): Promise<FileTable> {
   const { readGuestTable } = await loadReader()
-  return await readGuestTable(await readTableBytes(file), sheet === '' ? {} : { sheet }).catch(explain)
+  const options = { sheet: sheet || undefined, encoding: encoding || undefined }
+  return await readGuestTable(await readTableBytes(file), options).catch(explain)
 }
 
 export function GuestImportDialog(props: SaleChoice & { readonly onClose: () => void }): JSX.Element {
@@ -79,16 +81,14 @@ export function GuestImportDialog(props: SaleChoice & { readonly onClose: () => 
 
 function FilePreview({ file, saleId }: { readonly file: File; readonly saleId: string }): JSX.Element {
   const sheet = useSignal('')
-  const read = useSnapshot(() => readFile(file, sheet.value), [sheet.value])
+  const encoding = useSignal('')
+  const read = useSnapshot(() => readFile(file, sheet.value, encoding.value), [sheet.value, encoding.value])
   const list = read.data
-  if (read.error !== undefined && sheet.value === '')
-    return (
-      <p class="fault" role="alert">
-        {read.error}
-      </p>
-    )
   return (
     <>
+      <div class="form">
+        <CharacterSetField value={encoding} file={file} read={read} />
+      </div>
       {list !== undefined && list.otherSheets.length > 0 && (
         <div class="form">
           <SelectField
@@ -102,7 +102,13 @@ function FilePreview({ file, saleId }: { readonly file: File; readonly saleId: s
           />
         </div>
       )}
-      <Loaded from={read}>{(loaded) => <Rows key={loaded.sheet} table={loaded} saleId={saleId} />}</Loaded>
+      {read.error !== undefined && sheet.value === '' ? (
+        <p class="fault" role="alert">
+          {read.error}
+        </p>
+      ) : (
+        <Loaded from={read}>{(loaded) => <Rows key={loaded.sheet} table={loaded} saleId={saleId} />}</Loaded>
+      )}
     </>
   )
 }

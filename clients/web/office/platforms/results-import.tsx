@@ -20,6 +20,7 @@ import { Loaded } from '../../base/ui/load.tsx'
 import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 import { readPercent } from '../../staff/typed-values.ts'
 import { Findings, formatFinding, readTableBytes } from '../findings.tsx'
+import { CharacterSetField } from '../import/character-set.tsx'
 import { ColumnList, useChoices, useColumnChoices } from '../import/column-list.tsx'
 import { FileDrop } from '../import/file-drop.tsx'
 import { RowFixes } from '../import/row-fixes.tsx'
@@ -90,8 +91,19 @@ export function ResultsImportDialog({
 }
 
 function ChosenFile({ file, sale }: { readonly file: File; readonly sale: SaleBody }): JSX.Element {
-  const read = useSnapshot(async () => readResultsTable(await readTableBytes(file)).catch(explain))
-  return <Loaded from={read}>{(table) => <Mapping table={table} sale={sale} />}</Loaded>
+  const encoding = useSignal('')
+  const read = useSnapshot(async () => {
+    const options = { encoding: encoding.value || undefined }
+    return await readResultsTable(await readTableBytes(file), options).catch(explain)
+  }, [encoding.value])
+  return (
+    <>
+      <div class="form">
+        <CharacterSetField value={encoding} file={file} read={read} />
+      </div>
+      <Loaded from={read}>{(table) => <Mapping table={table} sale={sale} />}</Loaded>
+    </>
+  )
 }
 
 function readOptions(premium: string, paddle: string): Preview['options'] {
@@ -116,7 +128,7 @@ function Mapping({ table, sale }: { readonly table: Table; readonly sale: SaleBo
   })
   const read = async () =>
     readResults(applyFixes(table, fixes.value), columns, sale.currency, (key) => answers.find(key)?.choice)
-  const reading = [choices.version, answers.version, fixes.value]
+  const reading = [table, choices.version, answers.version, fixes.value]
   const {
     faults = [],
     notices = [],
