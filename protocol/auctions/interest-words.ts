@@ -4,7 +4,7 @@
  *
  * Source: docs/internals/spec.md MATCH8.
  */
-import { fold, listOtherForms } from './search-words.ts'
+import { dropConnectives, listOtherForms, listWholeWords } from './search-words.ts'
 
 export interface WordedLot {
   readonly title: string
@@ -14,17 +14,11 @@ export interface WordedLot {
 /** The words of an interest, each in all its forms. */
 export type InterestWords = readonly (readonly string[])[]
 
-/** A text without letters or digits, such as an emoji, is one word, so that every tag matches itself. */
-export function listWholeWords(text: string): string[] {
-  const folded = fold(text)
-  return folded.match(/[\p{L}\p{N}]+/gu) ?? [folded]
-}
-
 export const collectLotWords = ({ tags, title }: WordedLot): Set<string> =>
   new Set([title, ...tags].flatMap(listWholeWords))
 
 export const parseInterest = (interest: string): InterestWords =>
-  [...new Set(listWholeWords(interest))].map((word) => [word, ...listOtherForms(word)])
+  [...new Set(dropConnectives(listWholeWords(interest)))].map((word) => [word, ...listOtherForms(word)])
 
 export const hasAllWords = (lotWords: ReadonlySet<string>, interest: InterestWords): boolean =>
   interest.every((forms) => forms.some((form) => lotWords.has(form)))

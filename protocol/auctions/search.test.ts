@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { AuctionView } from './auction-view.ts'
-import { matchPerson, matchWords, searchTextOf } from './search.ts'
+import { matchPerson, matchWords, putBestFirst, searchTextOf } from './search.ts'
 
 const finds = (lot: object, search: string) =>
   matchWords(search)(
@@ -115,6 +115,9 @@ it.each([
   ['Glasgow', 'glass', false],
   ['Windsor chair', 'wines', false],
   ['Bracket clock', 'cloc', true],
+  ['Currier & Ives', 'currier and iv', true],
+  ['A vase, c. 1900', 'C++', false],
+  ['タロット パック', 'バッグ', false],
 ])('CLIENT44 whether %s is found by %s is %s', (title, search, isFound) => {
   expect(finds({ title }, search)).toBe(isFound)
 })
@@ -130,4 +133,17 @@ it('CLIENT44 a lot number is also searched for as words, and a paddle is no lot'
   expect(finds({ title: 'Job lot of 12 plates' }, 'lot 12')).toBe(true)
   expect(finds({ id: 'sale:L-2B' }, 'lot l-2b')).toBe(true)
   expect(finds({}, 'paddle 7')).toBe(false)
+})
+
+it('CLIENT44 the number ranks first, and whole words before parts of words', () => {
+  const titles = { 1: 'Spring chart, 1912', 2: 'Lot of 12 rings', 12: 'A vase' }
+  const lots = Object.entries(titles).map(([lot, title]) =>
+    searchTextOf({ id: `sale:${lot}`, title, tags: [], currency: 'USD' } as unknown as AuctionView),
+  )
+  const list = (search: string) =>
+    putBestFirst(lots.filter(matchWords(search)), search, (text) => text).map(({ lot }) => lot)
+
+  expect(list('ring')).toEqual(['2', '1'])
+  expect(list('12')).toEqual(['12', '2', '1'])
+  expect(list('Lot 12')).toEqual(['12', '2'])
 })

@@ -3,14 +3,14 @@
  *
  * Every word must be present, in any order, by the rules of `search-words.ts`. A lot is also found by its number, as in `Lot 12`.
  */
-import { partition } from 'es-toolkit/array'
 import { digitsOf } from '../money.ts'
 import { lotOfId } from '../sales/lots.ts'
 import { normaliseEmail } from '../values/contact.ts'
 import type { AuctionView } from './auction-view.ts'
+import { parseInterest } from './interest-words.ts'
 import { detailsOf } from './lot-details.ts'
 import { readWantedLot } from './search-query.ts'
-import { fold, listOtherForms, splitWords } from './search-words.ts'
+import { dropConnectives, fold, hasWholeWord, listOtherForms, splitWords } from './search-words.ts'
 
 export interface SearchText {
   /** Absent for an auction outside a sale. */
@@ -72,20 +72,44 @@ function matchWord(word: string): (text: SearchText) => boolean {
     text.includes(word) || pattern?.test(text) === true || namesEstimate(word, estimates)
 }
 
+/** Matches as an interest does: each word is whole, whatever stands between the words. */
+function matchWholeWords(search: string): (text: SearchText) => boolean {
+  const words = parseInterest(search)
+  return ({ text }) => words.every((forms) => forms.some((form) => hasWholeWord(text, form)))
+}
+
 export function matchWords(search: string): (text: SearchText) => boolean {
   const lot = readWantedLot(search)
-  const words = [...new Set(splitWords(search))].map(matchWord)
+  const words = [...new Set(dropConnectives(splitWords(search.trim())))].map((word) => {
+    const hasAsTyped = matchWord(word)
+    // The sign in `#12` asks for a lot, and not for the number in any text.
+    if (lot !== undefined) return hasAsTyped
+    const hasParts = matchWholeWords(word)
+    return (text: SearchText) => hasAsTyped(text) || hasParts(text)
+  })
   return (text) => (lot !== undefined && text.lot === lot) || words.every((isIn) => isIn(text))
 }
 
-/** Moves the lot whose number was searched for to the front. */
-export function putWantedFirst<Found>(
+/** Gives 0 to the lot whose number was searched for, 1 to a lot with the whole words, and 2 to any other. */
+export function rankMatch(search: string): (text: SearchText) => number {
+  const lot = readWantedLot(search)
+  const hasWholeWords = matchWholeWords(search)
+  return (text) => {
+    if (lot !== undefined && text.lot === lot) return 0
+    return hasWholeWords(text) ? 1 : 2
+  }
+}
+
+/** Sorts by `rankMatch`, and keeps the order within each rank. */
+export function putBestFirst<Found>(
   found: readonly Found[],
   search: string,
-  readNumber: (one: Found) => string | undefined,
-): Found[] {
-  const lot = readWantedLot(search)
-  return partition(found, (one) => lot !== undefined && readNumber(one) === lot).flat()
+  readText: (one: Found) => SearchText,
+): readonly Found[] {
+  if (search.trim() === '') return found
+  const rank = rankMatch(search)
+  const ranked = found.map((one) => ({ one, rank: rank(readText(one)) }))
+  return ranked.sort((a, b) => a.rank - b.rank).map(({ one }) => one)
 }
 
 interface Searchable {

@@ -142,6 +142,8 @@ export function Star({ lot }: { readonly lot: AuctionView }): JSX.Element | null
 }
 
 interface LotGridProps {
+  /** Lower ranks come first, before the usual order applies. */
+  readonly rank?: ((lot: AuctionView) => number) | undefined
   readonly label: string
   readonly lots: readonly AuctionView[]
   /** By the sale's id. */
@@ -149,12 +151,12 @@ interface LotGridProps {
 }
 
 /** Sorts only when lots come, go or change their status, so that a bid does not move a card under the reader's finger. */
-export function LotGrid({ label, lots, saleTitles }: LotGridProps): JSX.Element {
+export function LotGrid({ label, lots, rank = () => 0, saleTitles }: LotGridProps): JSX.Element {
   const members = lots
     .map(({ id, status }) => `${id} ${status}`)
     .sort()
     .join()
-  const order = useMemo(() => lots.toSorted(byRelevance), [members])
+  const order = useMemo(() => lots.toSorted((a, b) => rank(a) - rank(b) || byRelevance(a, b)), [members])
   const sorted = useMemo(() => {
     const latest = new Map(lots.map((lot) => [lot.id, lot]))
     return order.map((lot) => latest.get(lot.id) ?? lot)

@@ -6,6 +6,7 @@
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import { rankMatch, searchTextOf } from '../../../protocol/auctions/search.ts'
 import type { AuctionsQuery } from '../../../protocol/http/http-queries.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import type { HouseHttp } from '../../core/index.ts'
@@ -98,6 +99,8 @@ export function LotList({ filter, isHome = false, children }: LotListProps): JSX
   )
   const [found, latestTags] = listing.data ?? []
   const tags = useAtRest(latestTags, latestTags?.join()) ?? []
+  const rankText = filter.q === undefined ? undefined : rankMatch(filter.q)
+  const rank = rankText && ((lot: AuctionView): number => rankText(searchTextOf(lot)))
   const saleTitles = useSaleTitles(found?.auctions ?? [])
   return (
     <>
@@ -111,7 +114,7 @@ export function LotList({ filter, isHome = false, children }: LotListProps): JSX
               <h1>{heading}</h1>
               <StatusFilter filter={filter} />
             </div>
-            <LotGrid label={heading} lots={auctions} saleTitles={saleTitles} />
+            <LotGrid label={heading} lots={auctions} rank={rank} saleTitles={saleTitles} />
             {auctions.length === 0 && hasMore && (
               <p class="empty" role="status">
                 {listing.isLive ? t`No match among the latest lots.` : t`Loading…`}

@@ -11,12 +11,7 @@ import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { detailsOf } from '../../../protocol/auctions/lot-details.ts'
 import { writeLotRanges } from '../../../protocol/auctions/lot-ranges.ts'
 import { computeLotTotal } from '../../../protocol/auctions/multiplier.ts'
-import {
-  matchWords,
-  putWantedFirst,
-  type SearchText,
-  searchTextOf,
-} from '../../../protocol/auctions/search.ts'
+import { matchWords, putBestFirst, type SearchText, searchTextOf } from '../../../protocol/auctions/search.ts'
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { addCapped } from '../../../protocol/money.ts'
@@ -161,7 +156,7 @@ export class SaleIndex {
       .filter(({ prices }) => closingGroup === undefined || isInGroup(prices, closingGroup))
       .filter(({ words }) => hasWords(words))
     if (sort !== undefined) found.sort(orders[sort])
-    return writeLotRanges(putWantedFirst(found, q ?? '', ({ number }) => number).map(({ number }) => number))
+    return writeLotRanges(putBestFirst(found, q ?? '', ({ words }) => words).map(({ number }) => number))
   }
 
   /** The version comes from the content, so all servers agree on it, also after a restore. */

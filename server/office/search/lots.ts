@@ -7,7 +7,7 @@
 import { LRUCache } from 'lru-cache'
 import { iteratePages } from '../../../lib/runtime/read-pages.ts'
 import { readLotRanges } from '../../../protocol/auctions/lot-ranges.ts'
-import { matchWords, type SearchText, searchTextOf } from '../../../protocol/auctions/search.ts'
+import { matchWords, putBestFirst, type SearchText, searchTextOf } from '../../../protocol/auctions/search.ts'
 import { isNumberOnly, type Wanted } from '../../../protocol/auctions/search-query.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { lotIdOf, lotNumberShape } from '../../../protocol/sales/lots.ts'
@@ -116,11 +116,10 @@ export class LotSearch {
 
     const hasWords = matchWords(text)
     const lots = isNumberOnly(query) ? [] : await this.#readWords(cluster, sale)
+    const worded = lots.filter(({ id, words }) => hasWords(words) && id !== numbered?.id)
     return {
       numbered: numbered === undefined ? [] : [{ id: numbered.id, title: numbered.title, sale }],
-      worded: lots
-        .filter(({ id, words }) => hasWords(words) && id !== numbered?.id)
-        .map(({ id }) => ({ id, sale })),
+      worded: putBestFirst(worded, text, ({ words }) => words).map(({ id }) => ({ id, sale })),
     }
   }
 

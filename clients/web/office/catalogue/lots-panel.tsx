@@ -5,7 +5,7 @@ import { useMemo } from 'preact/hooks'
 import { detailsOf, thumbnailOf } from '../../../../protocol/auctions/lot-details.ts'
 import {
   matchWords,
-  putWantedFirst,
+  putBestFirst,
   type SearchText,
   searchTextOf,
 } from '../../../../protocol/auctions/search.ts'
@@ -69,10 +69,10 @@ export function LotsPanel(props: LotsPanelProps): JSX.Element {
   const texts = useMemo(() => (isSearching ? lots.map(searchTextFor) : []), [lots, isSearching])
   const filter = filters.find(({ name }) => name === filterName.value)
   const hasWords = matchWords(search.value)
-  const matches = lots.filter(
-    (lot, at) => filter?.matches(lot) !== false && (!isSearching || hasWords(texts[at] as SearchText)),
-  )
-  const found = putWantedFirst(matches, search.value, ({ terms }) => terms.lot)
+  const matches = lots
+    .map((lot, at) => ({ lot, text: texts[at] as SearchText }))
+    .filter(({ lot, text }) => filter?.matches(lot) !== false && (!isSearching || hasWords(text)))
+  const found = putBestFirst(matches, search.value, ({ text }) => text).map(({ lot }) => lot)
 
   async function closeGrid(): Promise<void> {
     isGrid.value = false

@@ -17,9 +17,9 @@ import {
   collectLotWords,
   hasAllWords,
   type InterestWords,
-  listWholeWords,
 } from '../../../../protocol/auctions/interest-words.ts'
 import { detailsOf, thumbnailOf } from '../../../../protocol/auctions/lot-details.ts'
+import { listWholeWords } from '../../../../protocol/auctions/search-words.ts'
 import type { AuctionId } from '../../../../protocol/ids.ts'
 import { describeEntry, platformId } from '../../../../protocol/office/billing/marketplace-terms.ts'
 import {
