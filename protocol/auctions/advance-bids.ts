@@ -10,3 +10,9 @@ export const takesAdvanceBids = (lot: Lot): boolean =>
 
 /** Whether a new bid would count now. A bid that is left in secret counts only from the opening. */
 export const isBiddingOpen = (lot: Lot): boolean => lot.status === 'open' || takesAdvanceBids(lot)
+
+/** Whether a bidder's standing is that of a secret maximum, which waits for the lot to open. */
+export const isAbsenteeBid = (
+  lot: Lot,
+  you: { readonly status: string; readonly maxBid?: number | undefined },
+): boolean => lot.status === 'scheduled' && you.status === 'none' && you.maxBid !== undefined

@@ -5,6 +5,7 @@
  * follows `next` gets each event exactly once. Source: docs/internals/spec.md AUDIT1.
  */
 import { iteratePages } from '../../../lib/runtime/read-pages.ts'
+import { isAbsenteeBid } from '../../../protocol/auctions/advance-bids.ts'
 import type { AuctionId, GroupId, SubjectId } from '../../../protocol/ids.ts'
 import type { AuditBody } from '../../../protocol/ledger/answers.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
@@ -89,9 +90,10 @@ export async function ledBy(reader: Reader, bidderId: SubjectId): Promise<Relate
   )
   for await (const page of pages) {
     // An auction with sealed bids has no high bidder, and must not be listed, because that would reveal the
-    // bid (SEALED2).
-    for (const { auction } of page.auctions)
-      if (auction.highBidder !== undefined) related.push({ id: auction.id, bidder: bidderId })
+    // bid (SEALED2). An absentee bid is as secret.
+    for (const { auction, you } of page.auctions)
+      if (auction.highBidder !== undefined && !isAbsenteeBid(auction, you))
+        related.push({ id: auction.id, bidder: bidderId })
   }
   return related
 }

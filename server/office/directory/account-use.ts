@@ -6,6 +6,7 @@
 
 import { uniqBy } from 'es-toolkit'
 import { iteratePages } from '../../../lib/runtime/read-pages.ts'
+import { isAbsenteeBid } from '../../../protocol/auctions/advance-bids.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
@@ -243,7 +244,10 @@ export const describeSeller = (subject: SubjectId): Identity => ({
 export const isRegisteredId = (id: SubjectId): boolean =>
   /^[a-z2-7]{20}$/.test(id) || findRehearsalOf(id) !== undefined
 
-/** The auctions that are not over and on which the person has bid, each with their standing. */
+/**
+ * The auctions that are not over and on which the person has bid, each with their standing. Absentee bids are left out, so
+ * that no response to staff depends on one.
+ */
 export async function* readOwnBids(
   cluster: Cluster,
   bidderId: SubjectId,
@@ -251,7 +255,8 @@ export async function* readOwnBids(
   const pages = iteratePages((after?: string) =>
     cluster.read(reads.ownBids, { bidderId, limit: 100, ...(after !== undefined && { after }) }),
   )
-  for await (const page of pages) yield* page.auctions
+  for await (const page of pages)
+    yield* page.auctions.filter(({ auction, you }) => !isAbsenteeBid(auction, you))
 }
 
 /** The ids of those auctions. */

@@ -9,6 +9,7 @@
  *
  * Source: docs/internals/spec.md AUCTION5, ARCHIVE4, LIST2.
  */
+import { isAbsenteeBid } from '../../../../protocol/auctions/advance-bids.ts'
 import type { AuctionId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { mergeAfter, type OrderedSet } from '../../core/ordered-set.ts'
@@ -93,8 +94,8 @@ function listNewestFirst({ auctions }: DomainState, page: number, { status, tag 
 }
 
 /**
- * Lists the unfinished auctions in which the subject has a bid. Withdrawn and retracted bids can make a page
- * short, so only a page without `next` is the last.
+ * Lists the unfinished auctions in which the subject has a bid, secret ones included. Withdrawn and retracted bids
+ * can make a page short, so only a page without `next` is the last.
  */
 export function ownPage(state: DomainState, { after: cursor = '0', bidderId, limit }: OwnQuery): OwnPage {
   const { auctions } = state
@@ -112,8 +113,9 @@ export function ownPage(state: DomainState, { after: cursor = '0', bidderId, lim
     const bidder = auction && findOwnRow(state, auction, bidderId)
     if (auction === undefined || bidder === undefined) return []
     const you = standingAt(state, bidder)
-    // An absentee or voided bid is listed only when there is a correction to report.
-    return hasBid(bidder) || you.corrected !== undefined ? [{ auction: viewOf(state, auction), you }] : []
+    // A voided bid is listed only when there is a correction to report.
+    const isListed = hasBid(bidder) || isAbsenteeBid(auction, you) || you.corrected !== undefined
+    return isListed ? [{ auction: viewOf(state, auction), you }] : []
   })
   return { auctions: found, ...(ordinals.length > limit && { next: String(ordinals[limit - 1]) }) }
 }
