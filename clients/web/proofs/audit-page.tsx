@@ -15,7 +15,7 @@ import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { FieldError, Form, TextField } from '../base/ui/form.tsx'
 import { browserCrypto, download, faultSentence, trustedKeys } from './parts.ts'
-import { linesMax, ProofPage, Timeline } from './timeline.tsx'
+import { linesMax, ProofPage, SavedKeysHint, Timeline } from './timeline.tsx'
 
 export function AuditPage({ id }: { readonly id: string }): JSX.Element {
   return (
@@ -82,6 +82,7 @@ function AuditResult({ id }: { readonly id: string }): JSX.Element {
       <p role="status" class={isBad ? 'proof-failed' : undefined}>
         {text}
       </p>
+      {isBad && audit === undefined && <SavedKeysHint />}
       {audit && <Findings id={id} audit={audit} />}
     </>
   )

@@ -1,5 +1,6 @@
 /** Shared by the proof pages: browser cryptography, trusted keys and files. Source: docs/internals/spec.md AUDIT3. */
 
+import { readPolicy } from '../../../protocol/ledger/checkpoint.ts'
 import { invalid, type Primitives, ProofError } from '../../../protocol/ledger/primitives.ts'
 import { sha256Bytes } from '../../../protocol/values/sha256.ts'
 import { sentenceFor } from '../base/app.ts'
@@ -20,10 +21,27 @@ export const browserCrypto: Primitives = {
 
 const storageKey = `martillo.keys ${houseUrlOf(location.href)}`
 
-/** The keys that the reader entered on the verification page. */
+function areKeys(text: string): boolean {
+  try {
+    readPolicy(sha256Bytes, text)
+    return true
+  } catch (error) {
+    if (error instanceof ProofError) return false
+    throw error
+  }
+}
+
+/** The keys that the reader entered on the verification page. Other text is neither saved nor used. */
 export const trustedKeys = {
-  read: (): string | undefined => localStore.getItem(storageKey) || undefined,
-  write: (keys: string): void => void localStore.setItem(storageKey, keys.trim()),
+  read(): string | undefined {
+    const saved = localStore.getItem(storageKey) ?? ''
+    return areKeys(saved) ? saved : undefined
+  },
+  /** An empty text forgets the keys. */
+  write(typed: string): void {
+    const keys = typed.trim()
+    if (keys === '' || areKeys(keys)) localStore.setItem(storageKey, keys)
+  },
 }
 
 export const faultSentence = (error: unknown): string =>
@@ -34,7 +52,3 @@ export function download(name: string, parts: Iterable<string | Blob>): void {
   Object.assign(document.createElement('a'), { href, download: name }).click()
   setTimeout(() => URL.revokeObjectURL(href), 60_000)
 }
-
-/** Evidence is quoted across time zones, and bids differ by milliseconds. */
-export const utc = (ms: number): string =>
-  String(new Date(ms).toJSON()).replace('T', ' ').replace('Z', ' UTC')

@@ -18,8 +18,9 @@ import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { Loaded } from '../base/ui/load.tsx'
 import { useLive } from '../base/ui/use-live.ts'
+import { readPricing } from './entry-words.ts'
 import { browserCrypto, download, faultSentence, trustedKeys } from './parts.ts'
-import { PromisedTexts, ProofPage, Timeline } from './timeline.tsx'
+import { PromisedTexts, ProofPage, SavedKeysHint, Timeline } from './timeline.tsx'
 
 const reasons: Readonly<Record<string, string>> = {
   BID5: t`A later bid beat your limit.`,
@@ -43,7 +44,8 @@ async function loadReceipts(http: HouseHttp, id: AuctionId) {
     const verify = async (text: string) => ({ text, ...(await verifyText(browserCrypto, policy, text)) })
     const own = await verify(receipt)
     return {
-      lot: asBidOn(view),
+      lot: readPricing(own.promised?.lot?.event) ?? asBidOn(view),
+      loweredTo: view.you?.hasLowered ? view.you.maxBid : undefined,
       title: view.title,
       keys,
       own,
@@ -70,13 +72,14 @@ export function ReceiptPage({ id }: { readonly id: AuctionId }): JSX.Element {
           )
         }
       </Loaded>
+      {receipts.error !== undefined && <SavedKeysHint />}
     </ProofPage>
   )
 }
 
 type ReceiptsProps = NonNullable<Awaited<ReturnType<typeof loadReceipts>>> & { readonly id: AuctionId }
 
-function Receipts({ id, lot, keys, own, rival, title }: ReceiptsProps): JSX.Element {
+function Receipts({ id, lot, loweredTo, keys, own, rival, title }: ReceiptsProps): JSX.Element {
   const amount = own.entries[0]?.event['amount']
   const showReceipt = ({ entries, text }: typeof own, name: string): JSX.Element => (
     <>
@@ -96,6 +99,9 @@ function Receipts({ id, lot, keys, own, rival, title }: ReceiptsProps): JSX.Elem
       <h2>{t`Your last bid`}</h2>
       {typeof amount === 'number' && (
         <p>{t`This receipt proves that your bid of ${bidMoney(amount, lot)} was recorded.`}</p>
+      )}
+      {typeof amount === 'number' && loweredTo !== undefined && loweredTo < amount && (
+        <p>{t`You later lowered your maximum to ${bidMoney(loweredTo, lot)}. This receipt does not show that.`}</p>
       )}
       {showReceipt(own, 'bid')}
       {rival && (

@@ -4,7 +4,7 @@ import type { VerifiedStatement } from '../../../protocol/ledger/statement.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
-import { utc } from './parts.ts'
+import { utc } from './entry-words.ts'
 
 export function Statement({ statement }: { readonly statement: VerifiedStatement }): JSX.Element {
   const { consignorId, currency, due, expenses, lots, saleId, settledAt, via } = statement

@@ -8,19 +8,14 @@ import type { ComponentChildren, JSX } from 'preact'
 import type { PricedLot } from '../../../protocol/auctions/lot-prices.ts'
 import { detailsOf, type OpenedEntry } from '../../../protocol/ledger/entry.ts'
 import { listDescriptions, type Promised, readItem, versionOf } from '../../../protocol/ledger/promised.ts'
-import { bidMoney } from '../base/bid-money.ts'
-import { money } from '../base/money-text.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { Icon } from '../base/ui/icon.tsx'
 import { useTitle } from '../base/ui/use-title.ts'
-import { utc } from './parts.ts'
+import { describeValue, nameEvent, nameField, readPricing, utc } from './entry-words.ts'
+import { trustedKeys } from './parts.ts'
 import './proofs.css'
 
-const amounts = ['amount', 'price', 'askingBid', 'hammerPrice', 'openingBid', 'buyNow', 'reserve', 'total']
-/** The other events are those of the books, which hold totals. */
-const biddingEvents =
-  /^(auction_|bid_|asking_|maximum_|terms_recorded|lot_(reopened|changed)|(outbid|leading|won|lost)$)/
 const ids = ['actor', 'object', 'auctionId', 'bidderId', 'sellerId', 'saleId', 'bookId']
 /** Longer timelines need `martillo audit`. */
 export const linesMax = 2_000
@@ -42,6 +37,17 @@ export function ProofPage({
       </div>
       {children}
     </section>
+  )
+}
+
+/** Goes with a failure, which the reader's own keys may have caused. */
+export function SavedKeysHint(): JSX.Element | null {
+  if (trustedKeys.read() === undefined) return null
+  return (
+    <p class="hint">
+      {t`This browser checks proofs with the keys that you saved. They may be out of date.`}{' '}
+      <a href={hashOf({ page: 'verify' })}>{t`Set trusted keys`}</a>
+    </p>
   )
 }
 
@@ -68,25 +74,23 @@ export function Timeline({ lines, id, lot }: TimelineProps): JSX.Element {
   )
 }
 
-const formatValue = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value))
-
 function Entry({ line, id, lot }: Omit<TimelineProps, 'lines'> & { readonly line: Line }): JSX.Element {
   const { event, fault, position } = line
+  // An auditor compares the page with an export, so an audit keeps the ledger's own names.
+  const isAudit = id !== undefined
   function showValue(name: string, value: unknown): ComponentChildren {
-    if (id !== undefined && ids.includes(name))
+    if (isAudit && ids.includes(name))
       return <a href={hashOf({ page: 'audit', id: String(value).split('/')[0] ?? '' })}>{String(value)}</a>
-    if (typeof value !== 'number') return formatValue(value)
-    if (name === 'closesAt') return utc(value)
-    if (lot === undefined || !amounts.includes(name)) return String(value)
-    return name !== 'total' && biddingEvents.test(event.type)
-      ? bidMoney(value, lot)
-      : money(value, lot.currency)
+    if (!isAudit || typeof value === 'number')
+      return describeValue(name, value, { event, lot: lot ?? readPricing(event) })
+    return typeof value === 'string' ? value : JSON.stringify(value)
   }
+  const title = String(event['act'] ?? event.type)
   const isVerified = fault === undefined
   return (
     <li>
       <div class="proof-head">
-        <strong>{String(event['act'] ?? event.type)}</strong>
+        <strong>{isAudit ? title : nameEvent(title)}</strong>
         <span class="hint">{`${utc(event.atMs)} · #${position}`}</span>
         <span class={isVerified ? 'proof-mark' : 'proof-mark proof-failed'}>
           <Icon name={isVerified ? 'check' : 'alert'} />
@@ -97,9 +101,11 @@ function Entry({ line, id, lot }: Omit<TimelineProps, 'lines'> & { readonly line
       <dl>
         {detailsOf(event)
           .filter(([name, value]) => value !== id || name === 'actor')
+          // A lot that closes with its sale has no duration of its own.
+          .filter(([name, value]) => isAudit || name !== 'durationMs' || value !== 0)
           .map(([name, value]) => (
             <div key={name}>
-              <dt>{name}</dt>
+              <dt>{isAudit ? name : nameField(name)}</dt>
               <dd>{showValue(name, value)}</dd>
             </div>
           ))}
@@ -111,7 +117,11 @@ function Entry({ line, id, lot }: Omit<TimelineProps, 'lines'> & { readonly line
 function listLotTexts({ event }: OpenedEntry): readonly string[] {
   const item = readItem(event)
   const { description: _, ...details } = typeof item === 'string' ? {} : Object(item)
-  const facts = Object.entries(details).map(([name, value]) => `${name}: ${formatValue(value)}`)
+  const source = { event, lot: readPricing(event) }
+  // The seller names the other facts, so their names say nothing about their units.
+  const facts = Object.entries(details).map(([name, value]) =>
+    typeof value === 'object' ? `${name}: ${describeValue(name, value, source)}` : `${name}: ${value}`,
+  )
   return [...listDescriptions(item), ...(facts.length === 0 ? [] : [facts.join('\n')])]
 }
 

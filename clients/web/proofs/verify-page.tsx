@@ -13,6 +13,7 @@ import { callRoute } from '../../core/api/call.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton, Field, TextField } from '../base/ui/form.tsx'
+import { readPricing } from './entry-words.ts'
 import { browserCrypto, faultSentence, trustedKeys } from './parts.ts'
 import { Statement } from './statement.tsx'
 import { PromisedTexts, ProofPage, Timeline } from './timeline.tsx'
@@ -27,6 +28,8 @@ interface Verdict {
 
 async function checkFile(file: File | undefined, keys: string, claim: string): Promise<Verdict> {
   if (file === undefined) return { text: t`Choose a file first.`, isBad: true }
+  if (keys.trim() === '')
+    return { text: t`Enter trusted keys, or press “Use the auction house’s keys”.`, isBad: true }
   if (file.size > fileBytesMax)
     return {
       text: t`This file is too large to check in a browser. Ask the auction house for its verification tool.`,
@@ -83,7 +86,7 @@ export function VerifyPage(): JSX.Element {
         <Field
           label={t`Trusted keys`}
           name="keys"
-          hint={t`Ideally, use keys that you saved before the sale. This browser will remember them.`}
+          hint={`${t`Ideally, use keys that you saved before the sale. This browser will remember them.`} ${t`Empty the field to forget them.`}`}
         >
           {(control) => (
             <textarea
@@ -118,7 +121,7 @@ export function VerifyPage(): JSX.Element {
         {proof?.statement && <Statement statement={proof.statement} />}
         {proof !== undefined && proof.entries.length > 0 && (
           <>
-            <Timeline lines={proof.entries} />
+            <Timeline lines={proof.entries} lot={readPricing(proof.promised?.lot?.event)} />
             <PromisedTexts {...proof.promised} />
           </>
         )}
