@@ -105,6 +105,7 @@ function app(): App {
   return {
     ...house,
     cameFrom,
+    hasSessionEnded,
     lastOfficePage,
     signIn(token, name, next = cameFrom) {
       if (identities.write(token, name) === undefined) return false
@@ -189,11 +190,10 @@ let stopNotices: (() => void) | undefined
 /** Visitors who have never signed in need none of this code. */
 function startNotices(): void {
   const current = house
-  const hasEnded = hasSessionEnded && current.identity === undefined
-  hasSessionEnded = false
+  hasSessionEnded &&= current.identity === undefined
   stopNotices?.()
   stopNotices = undefined
-  if (current.identity === undefined && !hasEnded) return
+  if (current.identity === undefined && !hasSessionEnded) return
   import('./account/background.tsx').then(
     ({ showNotices }) => {
       if (house === current) stopNotices = showNotices(app(), identities)

@@ -388,7 +388,7 @@ test.runIf(here)(
     dispatchEvent(new PushEvent('push', ${JSON.stringify({ data })}))
   })`)
     expect(shown).toMatchObject(['You have been outbid', { body: title, tag: auctionId }])
-    await buttonOf(page, 'Sign out').click()
+    await buttonOf(page, 'Sign out on this device').click()
     await buttonOf(page.getByRole('dialog'), 'Sign out').click()
     await until('it is removed', async () => (await http.endpoints(buyerId)).endpoints.length === 0)
   },

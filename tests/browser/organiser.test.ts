@@ -132,7 +132,7 @@ describe.runIf(hasChromium())('an organiser', () => {
     const code = (await link.inputValue()).split('/').at(-2) ?? ''
 
     await laptop.goto(`${house.url}/#/account`)
-    await findButton(laptop, 'Sign out').click()
+    await findButton(laptop, 'Sign out on this device').click()
     const ended = laptop.waitForResponse(/device-links/)
     await findButton(laptop.locator('dialog'), 'Sign out').click()
     await ended

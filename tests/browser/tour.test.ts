@@ -206,7 +206,7 @@ describe.runIf(hasChromium())('the tour', () => {
     const { sam, token } = await visitAsSam('second')
     await sam.goto(`${journey.url}/#/account`)
     // Sam's outbid notice may lie over the button.
-    await findButton(sam, 'Sign out').press('Enter')
+    await findButton(sam, 'Sign out on this device').press('Enter')
     const confirm = findButton(sam.getByRole('dialog'), 'Sign out')
     await confirm.or(sam.locator('.account-link', { hasText: 'Sign in' })).waitFor()
     if (await confirm.isVisible()) await confirm.click()

@@ -24,6 +24,7 @@ import {
 import { awaitCode } from './code-prompt.tsx'
 import { endDeviceCode } from './device-code.ts'
 import { MatchesPanel } from './matches.tsx'
+import { SignOutOtherDevices } from './other-devices.tsx'
 import { stopPush } from './push.ts'
 import { StaffSignIn } from './staff-sign-in.tsx'
 import { WaitingLotsNotice } from './waiting-lots.tsx'
@@ -145,7 +146,8 @@ function SessionPanel({
         </>
       )}
       {usesOffice(identity) && <ActionButton label={t`Sign out my other devices`} onPress={signOutOthers} />}
-      <ActionButton label={t`Sign out`} class="button button-danger" onPress={signOut} />
+      {!usesOffice(identity) && isBuyer(identity) && account && <SignOutOtherDevices {...account} />}
+      <ActionButton label={t`Sign out on this device`} class="button button-danger" onPress={signOut} />
     </div>
   )
 }

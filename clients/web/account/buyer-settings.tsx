@@ -117,7 +117,7 @@ export function NotificationsPanel({ buyer, methods }: SettingsProps): JSX.Eleme
   async function saveInterests(): Promise<string> {
     await app.http.registerBuyer({
       name,
-      ...readInterests(interests.value),
+      ...readInterests(interests.value, buyer.interests),
       ...(endpoint && { endpoint }),
     })
     return t`Saved.`
@@ -174,13 +174,18 @@ export function WebhooksFold({ buyer }: Pick<SettingsProps, 'buyer'>): JSX.Eleme
 function MatchAlerts({ buyer }: Pick<SettingsProps, 'buyer'>): JSX.Element {
   const app = useApp()
   const reach = useOwnReach()
-  async function stop(): Promise<void> {
-    await app.http.changeBuyer(buyer.id, { interestNotices: false })
+  async function switchAlerts(): Promise<void> {
+    await app.http.changeBuyer(buyer.id, { interestNotices: !buyer.interestNotices })
   }
 
   return (
     <div class="actions">
-      {buyer.interestNotices && <ActionButton label={t`Stop alerts of matching auctions`} onPress={stop} />}
+      <ActionButton
+        label={
+          buyer.interestNotices ? t`Stop alerts of matching auctions` : t`Get alerts of matching auctions`
+        }
+        onPress={switchAlerts}
+      />
       <p class="hint">
         {buyer.interestNotices
           ? promiseAlerts(
@@ -188,7 +193,7 @@ function MatchAlerts({ buyer }: Pick<SettingsProps, 'buyer'>): JSX.Element {
               reach,
               t`New matches appear on this page.`,
             )
-          : t`Matches appear only on this page. Save your interests to get alerts too.`}
+          : t`Matches appear only on this page.`}
       </p>
     </div>
   )

@@ -46,6 +46,8 @@ async function signInWithCode(
   if (choices && proof && chosen === account) askWhoYouAre(app, { choices, proof, next, ownId: account?.id })
   if (alerts) return app.say(t`Texts are on.`, 'good')
   if (chosen === undefined) return
+  if (!isNew && entered.signOutOthers && !choices)
+    return app.say(t`Your other devices are signed out.`, 'good')
   if (isNew && usesOffice(identityOf(chosen.token))) app.go('#/office')
   app.say(
     isNew || isPhoneAddress(email) ? t`You are signed in.` : t`Your e-mail address is confirmed.`,
@@ -58,16 +60,24 @@ interface CodeFormProps {
   readonly email: string
   /** The code turns texts on for the reader, who is signed in. */
   readonly alerts?: boolean
+  /** The code is for signing the other devices out, so the form offers no choice. */
+  readonly endsOthers?: boolean
   /** Where to go afterwards. Default: where the reader was before the account page. */
   readonly next?: string | undefined
   readonly onConfirmed?: () => void
 }
 
-export function CodeForm({ alerts = false, email, next, onConfirmed }: CodeFormProps): JSX.Element {
+export function CodeForm({
+  alerts = false,
+  endsOthers = false,
+  email,
+  next,
+  onConfirmed,
+}: CodeFormProps): JSX.Element {
   const app = useApp()
   const isText = isPhoneAddress(email)
   const code = useSignal('')
-  const signOutOthers = useSignal(false)
+  const signOutOthers = useSignal(endsOthers)
   const note = useSignal('')
   const box = useRef<HTMLDivElement>(null)
   useLayoutEffect(() => box.current?.querySelector('input')?.focus(), [])
@@ -125,7 +135,12 @@ export function CodeForm({ alerts = false, email, next, onConfirmed }: CodeFormP
               : t`Look in the inbox of ${email}, and in its spam folder.`
           }
         />
-        {!alerts && <Checkbox label={t`End my sessions on all other devices`} checked={signOutOthers} />}
+        {!alerts && !endsOthers && (
+          <>
+            <Checkbox label={t`End my sessions on all other devices`} checked={signOutOthers} />
+            <p class="hint">{t`The first code for an account always signs its other devices out. They can sign in again with a new code.`}</p>
+          </>
+        )}
       </Form>
       <p class="message" role="status">
         {note.value}

@@ -17,8 +17,13 @@ const tagsOffered = 12
 const matchesCounted = 10
 const matchesShown = 3
 
-/** Saving interests asks for notices of their matches. Throws `FieldError` for the field named `interests`. */
-export function readInterests(text: string): {
+/**
+ * A first interest also asks for alerts. Later changes leave that switch alone. Throws `FieldError` for the field named `interests`.
+ */
+export function readInterests(
+  text: string,
+  saved: readonly string[] = [],
+): {
   readonly interests: string[]
   readonly interestNotices?: true
 } {
@@ -28,7 +33,8 @@ export function readInterests(text: string): {
   if (interests.some((interest) => interest.length > tagLengthMax))
     throw new FieldError('interests', t`Each interest can have up to ${tagLengthMax} characters.`)
 
-  return { interests, ...(interests.length > 0 && { interestNotices: true }) }
+  const isFirst = saved.length === 0 && interests.length > 0
+  return { interests, ...(isFirst && { interestNotices: true }) }
 }
 
 interface InterestsFieldProps {

@@ -36,5 +36,14 @@ export const spanish: Readonly<Record<string, string>> = {
   'Sign out my other devices': 'Cerrar sesión en mis otros dispositivos',
   'Sign out everywhere except here? Guests whom you checked in stay signed in.':
     '¿Cerrar la sesión en todas partes menos aquí? Los invitados a los que registraste siguen con la sesión abierta.',
+  'Sign out on this device': 'Salir en este dispositivo',
+  'We cannot send you a code. Ask a member of staff to sign your other devices out.':
+    'No podemos enviarte un código. Pide al personal que cierre la sesión en tus otros dispositivos.',
+  'No code? Ask a member of staff to sign your other devices out.':
+    '¿No llega el código? Pide al personal que cierre la sesión en tus otros dispositivos.',
+  'This needs a code for {0}. This device stays signed in, and your bids stand.':
+    'Hace falta un código para {0}. Este dispositivo sigue con la sesión abierta, y tus pujas siguen en pie.',
+  'The first code for an account always signs its other devices out. They can sign in again with a new code.':
+    'El primer código de una cuenta siempre cierra la sesión en sus otros dispositivos. Pueden volver a entrar con un código nuevo.',
   'Your other devices are signed out.': 'Se cerró la sesión en tus otros dispositivos.',
 }

@@ -2,10 +2,10 @@
 export const spanish: Readonly<Record<string, string>> = {
   'New for your interests': 'Novedades según tus intereses',
   'Stop alerts of matching auctions': 'Dejar de recibir avisos de subastas que coincidan',
+  'Get alerts of matching auctions': 'Recibir avisos de subastas que coincidan',
   'One alert for each sale, and at most one a day for single items.':
     'Un aviso por cada venta, y como máximo uno al día para los artículos sueltos.',
-  'Matches appear only on this page. Save your interests to get alerts too.':
-    'Las coincidencias solo aparecen en esta página. Guarda tus intereses para recibir también avisos.',
+  'Matches appear only on this page.': 'Las coincidencias solo aparecen en esta página.',
   'Words to find in a lot’s title or tags, separated by commas. Matching auctions appear on your account page.':
     'Palabras que buscar en el título o las etiquetas de un lote, separadas por comas. Las subastas que coincidan aparecen en la página de tu cuenta.',
   'Use up to {0} interests.': 'Usa como máximo {0} intereses.',

@@ -34,7 +34,10 @@ export function WaysIn({ methods, sale, next, isForStaff = false }: WaysInProps)
   const possible: readonly Channel[] = isForStaff ? ['email'] : ['email', 'texts']
   const channels = possible.filter((channel) => methods[channel])
   const pending = channels.find((channel) => readPending(channel) !== '')
-  const way = useSignal<Way | undefined>(pending ?? (methods.registration ? 'registration' : channels[0]))
+  const returning = app.hasSessionEnded ? channels[0] : undefined
+  const way = useSignal<Way | undefined>(
+    pending ?? returning ?? (methods.registration ? 'registration' : channels[0]),
+  )
   // The key is the place, so that the pressed button keeps the focus.
   const offer = (other: Way, place = 0): JSX.Element => (
     <button

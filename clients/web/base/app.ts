@@ -36,6 +36,8 @@ export interface App {
   readonly ticker: Ticker
   /** The address of the view from which the reader went to sign in. */
   readonly cameFrom?: string | undefined
+  /** Whether the reader's session has ended without their signing out, so that they already have an account. */
+  readonly hasSessionEnded?: boolean
   /** The address of the office page that was shown last. */
   readonly lastOfficePage?: string | undefined
   /**
@@ -201,7 +203,8 @@ export function sentenceFor(error: unknown): string {
   if (error instanceof ClientError) {
     if (error.code === 'unreachable' || error.code === 'not_placed')
       return t`Cannot reach the server. Check your connection.`
-    if (error.code === 'outcome_unknown') return sentenceOf('outcome_unknown')
+    if (error.code === 'outcome_unknown')
+      return t`No confirmation has arrived. Check the result before you try again.`
     if (error.code === 'frame_refused' && error.frameCode !== undefined) return sentenceOf(error.frameCode)
     return t`The server sent an unexpected response. Please reload the page.`
   }
