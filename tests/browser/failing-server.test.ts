@@ -324,7 +324,7 @@ describe.runIf(here)('with one server', () => {
 
   test.each([
     ['briefly', 0, 'Your bid was accepted', 1],
-    ['for minutes', 600_000, 'Your bid was not placed', 0],
+    ['for minutes', 600_000, 'When we checked, you had no bid on this lot', 0],
   ])(
     'ROOM7 the site is down %s: her page says so, and later what became of her bid',
     async (_, skipMs, words, bidCount) => {

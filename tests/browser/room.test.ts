@@ -82,8 +82,13 @@ test.runIf(here)(
     await page.clock.install()
     await page.routeWebSocket(/\/ws$/, (socket) => {
       const server = socket.connectToServer()
-      socket.onMessage((frame) => frame.includes(lost) || server.send(frame))
-      server.onMessage((frame) => frame.includes(lost) || socket.send(frame))
+      // A look-up is a bid that is a day old. It gets through, and so does its response.
+      let isLookingUp = false
+      socket.onMessage((frame) => {
+        isLookingUp ||= frame.includes('"ageMs":86400000')
+        if (isLookingUp || !frame.includes(lost)) server.send(frame)
+      })
+      server.onMessage((frame) => (frame.includes(lost) && !isLookingUp) || socket.send(frame))
     })
     async function bidAndReload(): Promise<void> {
       await findButton(page, /Place bid/).click()

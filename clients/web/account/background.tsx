@@ -15,7 +15,7 @@ import { useShared } from '../base/ui/use-shared.ts'
 import { BidNotices } from '../notices/bid-notices.ts'
 import { DismissButton } from '../notices/dismiss-button.tsx'
 import { SentBidList } from '../notices/sent-bid-list.tsx'
-import { SentBids } from '../notices/sent-bids.ts'
+import { type SentBids, shareSentBids } from '../notices/sent-bids.ts'
 import { hasToast } from '../notices/toasts.tsx'
 import { CodePrompt } from './code-prompt.tsx'
 import { keepSignedIn } from './renewal.ts'
@@ -25,7 +25,7 @@ import '../notices/notices.css'
 export function showNotices(app: App, identities: IdentityStore): () => void {
   const { identity } = app
   const tracker = identity?.roles.includes('bidder') ? new BidNotices(app) : undefined
-  const sent = tracker && new SentBids(app)
+  const sent = tracker && shareSentBids(app)
   const stopRenewing = identity && keepSignedIn(app, identities)
   void mergeWatchList(app)
   // A browser without a worker has no subscription, and need not load that code.
@@ -38,12 +38,12 @@ export function showNotices(app: App, identities: IdentityStore): () => void {
       <AppContext.Provider value={app}>{content}</AppContext.Provider>,
       document.getElementById(id) as HTMLElement,
     )
-  show('notices', <Notices hasEnded={identity === undefined} tracker={tracker} sent={sent} />)
+  show('notices', <Notices hasEnded={identity === undefined} tracker={tracker} sent={sent?.value} />)
   show('prompt', tracker && <Prompt />)
   return () => {
     for (const id of ['notices', 'prompt']) show(id, undefined)
     tracker?.stop()
-    sent?.stop()
+    sent?.release(0)
     stopRenewing?.()
   }
 }

@@ -30,13 +30,14 @@ interface JoinSaleProps {
 export function useJoinDialog(
   visit: SaleVisit | undefined,
   onEnd?: () => void,
+  note?: string,
 ): {
   readonly dialog: JSX.Element | undefined
-  readonly join: (note?: string) => Promise<void>
+  readonly join: () => Promise<void>
 } {
   const { go, identity, say } = useApp()
-  const shown = useSignal<JSX.Element | undefined>(undefined)
-  async function join(note?: string): Promise<void> {
+  const shown = useSignal<typeof import('./join-dialog.tsx') | undefined>(undefined)
+  async function join(): Promise<void> {
     if (identity !== undefined) {
       const { paddle, sale } = visit ?? {}
       if (sale == null || paddle === undefined) return go(hashOf({ page: 'account' }))
@@ -44,15 +45,15 @@ export function useJoinDialog(
         return say(paddleLine(sale, paddle).title, 'plain')
       if (sale.conditions === undefined) return await visit?.enter().then(onEnd)
     }
-    const code = await import('./join-dialog.tsx').catch(() => undefined)
-    if (code === undefined) say(describeMissingCode(), 'bad')
-    shown.value = code && <code.JoinDialog visit={visit} note={note} onClose={close} />
+    shown.value = await import('./join-dialog.tsx').catch(() => undefined)
+    if (shown.value === undefined) say(describeMissingCode(), 'bad')
   }
   const close = (): void => {
     shown.value = undefined
     onEnd?.()
   }
-  return { dialog: shown.value, join }
+  const code = shown.value
+  return { dialog: code && <code.JoinDialog visit={visit} note={note} onClose={close} />, join }
 }
 
 /** The one button that brings the reader closer to bidding. It renders nothing for a reader who has no step to take. */

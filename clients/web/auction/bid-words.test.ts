@@ -53,17 +53,25 @@ describe('the words of the bid box', () => {
   it('COMMIT8: say that a hidden bid needs this browser after the close', () => {
     const hidden = view({ format: 'sealed', formatTerms: { revealForMs: 60_000 } })
     const you = { status: 'none', commitment: 'a'.repeat(64) } as const
-    expect(submitWords(false, true, { status: 'none' }, hidden)).toBe('Place hidden bid')
-    expect(submitWords(false, true, you, hidden)).toBe('Replace your hidden bid')
+    expect(submitWords(false, true, { status: 'none' }, hidden, 'max')).toBe('Place hidden bid')
+    expect(submitWords(false, true, you, hidden, 'max')).toBe('Replace your hidden bid')
     expect(acceptedWords(you, you, hidden)).toContain('open in this browser when bidding closes')
     expect(acceptedWords({ status: 'none' }, you, hidden)).toBe('Your bid has been withdrawn.')
   })
 
   it('name a bid under way before a lost connection', () => {
-    expect(submitWords(true, false, { status: 'none' }, auction)).toBe('Sending your bid…')
-    expect(submitWords(false, false, { status: 'winning' }, auction)).toBe('Reconnecting…')
-    expect(submitWords(false, true, { status: 'winning' }, auction)).toBe('Raise your maximum')
-    expect(submitWords(false, true, { status: 'outbid' }, auction)).toBe('Place bid')
+    expect(submitWords(true, false, { status: 'none' }, auction, 'max')).toBe('Sending your bid…')
+    expect(submitWords(false, false, { status: 'winning' }, auction, 'max')).toBe('Reconnecting…')
+    expect(submitWords(false, true, { status: 'winning' }, auction, 'max')).toBe('Raise your maximum')
+    expect(submitWords(false, true, { status: 'outbid' }, auction, 'max')).toBe('Place bid')
+  })
+
+  it('say that an exact bid of the leader moves the price', () => {
+    const you = { status: 'winning' } as const
+    expect(submitWords(false, true, you, auction, 'exact')).toBe('Raise the price to')
+    expect(submitWords(false, true, you, { ...auction, format: 'reverse' }, 'exact')).toBe(
+      'Lower the price to',
+    )
   })
 
   it('report an accepted bid by the answer, with the maximum that is known now', () => {
@@ -84,7 +92,7 @@ describe('the words of the bid box', () => {
     const context = { auction: ranks, you, least: 850 }
     expect(readBid('8.51', context)).toEqual({ ok: false, fault: 'Your next bid must be $8.50 or less.' })
     expect(readBid('8.50', context)).toEqual({ ok: true, amount: 850 })
-    expect(submitWords(false, true, you, ranks)).toBe('Lower your sealed bid')
+    expect(submitWords(false, true, you, ranks, 'max')).toBe('Lower your sealed bid')
     expect(acceptedWords(you, you, ranks)).toContain('only their own rank')
   })
 
@@ -94,7 +102,7 @@ describe('the words of the bid box', () => {
     expect(readBid('10.01', context)).toMatchObject({ ok: false, fault: 'The asking bid is $10.00.' })
     expect(readBid('9', context)).toMatchObject({ ok: false, fault: expect.stringContaining('minimum') })
     expect(readBid('8.99', context)).toEqual({ ok: true, amount: 899 })
-    expect(submitWords(false, true, { status: 'winning' }, reverse)).toBe('Lower your minimum')
+    expect(submitWords(false, true, { status: 'winning' }, reverse, 'max')).toBe('Lower your minimum')
     expect(rejectedWords('bid_too_high', 1_200, reverse)).toContain('$12.00 or less')
   })
 
@@ -108,9 +116,9 @@ describe('ABSENT1 a maximum on a lot that is not open yet', () => {
   it('is left, replaced, and kept from others', () => {
     const lot = view({ id: 'spring:1' as AuctionId, status: 'scheduled' })
     const left = { status: 'none', maxBid: 2_000 } as const
-    expect(submitWords(false, true, { status: 'none' }, lot)).toBe('Leave a maximum bid')
-    expect(submitWords(false, true, left, lot)).toBe('Change your maximum bid')
+    expect(submitWords(false, true, { status: 'none' }, lot, 'max')).toBe('Leave a maximum bid')
+    expect(submitWords(false, true, left, lot, 'max')).toBe('Change your maximum bid')
     expect(acceptedWords(left, left, lot)).toContain('when the lot opens')
-    expect(submitWords(false, true, left, { ...lot, status: 'open' })).toBe('Place bid')
+    expect(submitWords(false, true, left, { ...lot, status: 'open' }, 'max')).toBe('Place bid')
   })
 })

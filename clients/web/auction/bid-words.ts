@@ -8,6 +8,7 @@ import { isBiddingOpen } from '../../../protocol/auctions/advance-bids.ts'
 import type { AuctionView, Standing } from '../../../protocol/auctions/auction-view.ts'
 import { isShortOfAskingBid, showsRanks } from '../../../protocol/auctions/formats.ts'
 import type { Amount } from '../../../protocol/money.ts'
+import type { BidKind } from '../../../protocol/values/fields.ts'
 import { bidMoney } from '../base/bid-money.ts'
 import { plainAmount, typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
@@ -76,12 +77,13 @@ export function weakensBid(auction: AuctionView, { maxBid }: Standing, amount: A
   return isAwaited(auction) && maxBid !== undefined && amount < maxBid
 }
 
-/** The label of the button that sends the bid. */
+/** The label of the button that sends a bid of this `kind`. The amount follows it. */
 export function submitWords(
   isPending: boolean,
   isConnected: boolean,
   you: Standing,
   auction: AuctionView,
+  kind: BidKind,
 ): string {
   if (isPending) return t`Sending your bid…`
   if (!isConnected) return t`Reconnecting…`
@@ -91,7 +93,8 @@ export function submitWords(
   if (unitsOf(auction) !== undefined) return t`Place sealed bid`
   const { change, limit } = wayInWords(auction)
   if (isSecret(auction)) return hasSealedBid(you) ? t`${change} your sealed bid` : t`Place sealed bid`
-  return you.status === 'winning' ? t`${change} your ${limit}` : t`Place bid`
+  if (you.status !== 'winning') return t`Place bid`
+  return kind === 'exact' ? t`${change} the price to` : t`${change} your ${limit}`
 }
 
 /** `answered` is the standing in the bid's response, and `now` is the latest known standing. */

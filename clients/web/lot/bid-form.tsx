@@ -28,10 +28,10 @@ import { bidMoney, labelBid, shortBidMoney } from '../base/bid-money.ts'
 import { typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { Button, SubmitButton } from '../base/ui/button.tsx'
-import { isAwaited, isSecret, nameLot, sentenceOf, unitsOf } from '../base/words.ts'
+import { isAwaited, isSecret, nameLot, unitsOf } from '../base/words.ts'
 import { BidBar } from './bid-bar.tsx'
 import { AmountEntry, Bill, KindSwitch, kindHelp } from './bid-fields.tsx'
-import { type HeldBid, takeHeldBid } from './held-bid.ts'
+import type { HeldBid } from './held-bid.ts'
 import type { LotFeed } from './lot-feed.ts'
 import { useBidDraft } from './use-bid-draft.ts'
 
@@ -72,7 +72,9 @@ function useBidForm({ feed, context, sale, paddle, onJoin, isLoading, isCompact 
   const { auction } = context
   const state = feed.state.value
   const draft = useBidDraft(context, state.outcome, isCompact)
-  const kind = useSignal<BidKind>('max')
+  const chosenKind = useSignal<BidKind>('max')
+  // The button's words, the bill and the request all follow this one value.
+  const kind = hasKinds(auction) ? chosenKind.value : 'max'
   const fault = useSignal<string | undefined>(undefined)
   /** The outcome whose message the reader has moved on from. */
   const dismissed = useSignal<BidOutcome | undefined>(undefined)
@@ -80,20 +82,20 @@ function useBidForm({ feed, context, sale, paddle, onJoin, isLoading, isCompact 
   const unitsInput = useRef<HTMLInputElement>(null)
   const isFree = feed.isConnected && state.pending === undefined && !isLoading
 
-  function send(bid: Omit<HeldBid, 'auctionId' | 'version'>): void {
+  function send(bid: Omit<HeldBid, 'version'>): void {
     const read = readBid(bid.text, context)
     fault.value = read.ok ? undefined : read.fault
     if (!read.ok) return
     draft.markSent()
     if (onJoin === undefined) void feed.requests.bid(read.amount, bid.kind, bid.quantity, sale)
-    else onJoin({ ...bid, auctionId: auction.id, version: auction.version })
+    else onJoin({ ...bid, version: auction.version })
   }
 
   function submit(event: Event): void {
     event.preventDefault()
     if (!isFree || unitsInput.current?.reportValidity() === false) return
     if (draft.text !== '' || draft.isTyped)
-      send({ text: draft.text, kind: kind.value, quantity: unitsInput.current?.valueAsNumber })
+      send({ text: draft.text, kind, quantity: unitsInput.current?.valueAsNumber })
     if (draft.text !== '' && fault.value === undefined) return
     input.current?.closest('details')?.setAttribute('open', '')
     input.current?.focus()
@@ -104,13 +106,6 @@ function useBidForm({ feed, context, sale, paddle, onJoin, isLoading, isCompact 
     fault.value = undefined
     dismissed.value = state.outcome
   }
-
-  useLayoutEffect(() => {
-    const held = isFree && onJoin === undefined ? takeHeldBid(auction.id) : undefined
-    if (held === undefined) return
-    if (held.version === auction.version) send(held)
-    else fault.value = sentenceOf('state_changed')
-  }, [isFree, onJoin === undefined])
 
   // A refusal may no longer be true under a new limit.
   useLayoutEffect(() => {
@@ -129,6 +124,7 @@ function useBidForm({ feed, context, sale, paddle, onJoin, isLoading, isCompact 
   return {
     draft,
     kind,
+    chosenKind,
     input,
     unitsInput,
     isFree,
@@ -157,7 +153,7 @@ export function BidForm(props: BidFormProps): JSX.Element {
   const fields = auction.schedule === undefined && <Fields {...props} form={form} />
   const help = hasKinds(auction) && (
     <p class="hint" id="bid-help">
-      {kindHelp[kind.value]}
+      {kindHelp[kind]}
     </p>
   )
   return (
@@ -182,7 +178,7 @@ export function BidForm(props: BidFormProps): JSX.Element {
         >
           {feed.app.identity === undefined
             ? t`Register to bid`
-            : submitWords(isPending, feed.isConnected, you, auction)}
+            : submitWords(isPending, feed.isConnected, you, auction, kind)}
           <span id="bid-shown" class="money" translate={false} aria-hidden="true">
             {typed.ok && feed.isConnected && !isPending && shortBidMoney(typed.amount, auction)}
           </span>
@@ -192,7 +188,7 @@ export function BidForm(props: BidFormProps): JSX.Element {
         </p>
       </BidBar>
       {sale != null && typed.ok && (
-        <Bill context={context} amount={typed.amount} kind={kind.value} sale={sale} paddle={paddle} />
+        <Bill context={context} amount={typed.amount} kind={kind} sale={sale} paddle={paddle} />
       )}
       {isCompact && fields ? (
         <details class="bid-other">
@@ -227,7 +223,7 @@ function Fields({ context, form }: PartProps): JSX.Element {
             ? t`Price per unit`
             : labelBid(auction.status === 'scheduled' ? t`Your maximum bid` : t`Your bid`, auction)}
         </label>
-        {hasKinds(auction) && <KindSwitch auction={auction} kind={form.kind} />}
+        {hasKinds(auction) && <KindSwitch auction={auction} kind={form.chosenKind} />}
       </div>
       <AmountEntry
         context={context}

@@ -3,11 +3,9 @@
  * It is dropped if the guest goes to another page, so that it is never placed by surprise.
  */
 
-import type { AuctionId } from '../../../protocol/ids.ts'
 import type { BidKind } from '../../../protocol/values/fields.ts'
 
 export interface HeldBid {
-  readonly auctionId: AuctionId
   /** The version of the lot that the guest saw. */
   readonly version: number | undefined
   /** The amount as it stood in the field. */
@@ -18,18 +16,15 @@ export interface HeldBid {
 
 let held: HeldBid | undefined
 
-export function dropHeldBid(): void {
-  held = undefined
-}
-
-export function holdBid(bid: HeldBid | undefined): void {
+/** `onLeave` is called if the guest goes to another page while the bid still waits. */
+export function holdBid(bid: HeldBid | undefined, onLeave: () => void): void {
   held = bid
-  window.addEventListener('hashchange', dropHeldBid, { once: true })
+  window.addEventListener('hashchange', () => takeHeldBid() && onLeave(), { once: true })
 }
 
-/** Returns the held bid once, if it was meant for this auction. */
-export function takeHeldBid(auctionId: AuctionId): HeldBid | undefined {
-  const bid = held?.auctionId === auctionId ? held : undefined
+/** Returns the held bid once. The caller must send it, hold it again, or say that it was not placed. */
+export function takeHeldBid(): HeldBid | undefined {
+  const bid = held
   held = undefined
   return bid
 }

@@ -60,7 +60,7 @@ function Lot({
   const { you } = feed.state.value
   const sale = visit?.sale ?? undefined
   const conditionsVersion = sale?.conditionsVersion ?? 1
-  const join = useJoin(auction, visit)
+  const join = useJoin(feed, auction, visit)
   const standing = useSignal<StandingLine | undefined>(undefined)
 
   // Most visitors need none of these parts, so each is loaded only when it applies.

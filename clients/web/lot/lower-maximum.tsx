@@ -2,13 +2,16 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { useLayoutEffect, useRef } from 'preact/hooks'
 import { takesAdvanceBids } from '../../../protocol/auctions/advance-bids.ts'
 import type { AuctionView, Standing } from '../../../protocol/auctions/auction-view.ts'
 import { findLoweringEnd } from '../../../protocol/auctions/lowering.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import { callRoute } from '../../core/api/call.ts'
+import { ProblemError } from '../../core/index.ts'
 import { stepsWords } from '../auction/bid-words.ts'
 import { listNearestSteps } from '../auction/raises.ts'
+import { sentenceFor } from '../base/app.ts'
 import { bidMoney } from '../base/bid-money.ts'
 import { plainAmount, typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
@@ -66,6 +69,27 @@ function LoweringDialog({
   const typed = useSignal('')
   const describe = (amount: Amount): string => bidMoney(amount, auction)
 
+  // The call, a rival's bid or the clock can take this dialog away. The bidder then learns what became of their maximum.
+  const step = useRef<'open' | 'sent' | 'gone'>('open')
+  function close(): void {
+    step.current = 'gone'
+    onClose()
+  }
+  useLayoutEffect(
+    () => () => {
+      if (step.current === 'open') say(t`Nothing was changed. Your maximum stands.`, 'bad')
+      close()
+    },
+    [],
+  )
+
+  function reportFailure(error: unknown): never {
+    if (step.current === 'gone') say(sentenceFor(error), 'bad')
+    // Only a refusal proves that the maximum stands.
+    else if (error instanceof ProblemError && error.problem.status < 500) step.current = 'open'
+    throw error
+  }
+
   async function lower(): Promise<void> {
     const read = typedAmount(typed.value, currency)
     if (!read.ok)
@@ -82,13 +106,15 @@ function LoweringDialog({
     const steps = listNearestSteps(auction, amount, price).filter((step) => step < maxBid)
     if (steps.length > 0) throw new FieldError('maximum', stepsWords(steps, auction))
 
-    const reply = await callRoute(http, 'POST /auctions/:id/lower-maximum', { id, body: { amount } })
+    step.current = 'sent'
+    const request = callRoute(http, 'POST /auctions/:id/lower-maximum', { id, body: { amount } })
+    const reply = await request.catch(reportFailure)
     say(t`Your maximum is now ${describe(reply.you.maxBid ?? amount)}.`, 'good')
-    onClose()
+    close()
   }
 
   return (
-    <Dialog title={t`Lower my maximum`} onClose={onClose}>
+    <Dialog title={t`Lower my maximum`} onClose={close}>
       <p>{t`Your maximum is ${describe(maxBid)}. Your current bid of ${describe(price)} stands.`}</p>
       <Form submit={t`Lower it`} onSubmit={lower}>
         <LotPriceField

@@ -1,46 +1,41 @@
 /**
- * Follows each bid until it is accepted or not placed, on whichever page the bidder is, and across a reload.
+ * Follows each bid and withdrawal to its outcome, on whichever page the bidder is, and across a reload.
  *
- * A prompt response is left to the page that sent the bid. A bid whose response was lost is looked up and never sent
- * again, because the bidder may no longer want it. Source: docs/internals/spec.md ROOM7.
+ * A prompt response is left to the form that sent the bid, if that form stays. A bid whose response was lost is looked up
+ * by its request id and never sent again, because the bidder may no longer want it. Source: docs/internals/spec.md ROOM7.
  */
 import { signal } from '@preact/signals'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
-import { ClientError, isEnded, ProblemError } from '../../core/index.ts'
+import type { BidOutcome, ClientError } from '../../core/index.ts'
+import { platformClock } from '../../core/platform.ts'
 import type { SessionEvents } from '../../core/session-types.ts'
-import { bidAgainWords, hasTimeAgain } from '../auction/bid-words.ts'
 import { shareRunningBids } from '../auction/running-bids.ts'
-import { type App, sentenceFor, watchForStaleReads } from '../base/app.ts'
+import { type App, sentenceFor } from '../base/app.ts'
+import { type Share, share } from '../base/shared.ts'
 import { sessionStore } from '../base/storage.ts'
 import { sentenceOf } from '../base/words.ts'
+import type { BidResult, SentBid, SentBidNotices } from './sent-bid-types.ts'
 
 const slowMs = 3_000
-/** A bid from an abandoned socket can arrive until the server has dropped that socket. */
-const inTransitMs = 60_000
 
-export interface SentBid {
-  readonly auctionId: AuctionId
-  readonly title: string | undefined
-  /** The amount or the commitment. Absent for a purchase at a set price. */
-  readonly offer: number | string | undefined
-  readonly status: 'sending' | 'unconfirmed' | 'accepted' | 'not_placed'
-  readonly reason?: string
+interface SentBidNotice extends BidResult {
+  readonly bid: SentBid
 }
 
-function isPlaced({ offer }: Pick<SentBid, 'offer'>, { schedule, you }: AuctionView): boolean {
-  if (offer === undefined || schedule !== undefined) return you?.status === 'won'
-  return [you?.maxBid, you?.commitment, ...(you?.bids ?? []).map(({ amount }) => amount)].includes(offer)
+function describeOutcome(outcome: BidOutcome): BidResult {
+  return outcome.type === 'bid_accepted'
+    ? { status: 'accepted', seq: outcome.seq }
+    : { status: 'not_placed', reason: sentenceOf(outcome.code) }
 }
 
-export class SentBids {
-  /** The latest bid on each lot, if it was slow or failed. */
-  readonly shown = signal<readonly SentBid[]>([])
+export class SentBids implements SentBidNotices {
+  /** The bids that were slow or failed. */
+  readonly shown = signal<readonly SentBidNotice[]>([])
   readonly #app: App
   readonly #storageKey: string
-  readonly #unsettled = new Map<AuctionId, SentBid>()
-  /** Ends the watch on each lot that refused a bid as too late. */
-  readonly #lateWatches = new Map<AuctionId, () => void>()
+  readonly #unsettled: Set<SentBid>
+  readonly #latest = new Map<AuctionId, SentBid>()
   readonly #ends: readonly (() => void)[]
 
   constructor(app: App) {
@@ -48,142 +43,120 @@ export class SentBids {
     this.#storageKey = `martillo.sending:${app.identity?.id}`
     const running = shareRunningBids(app)
     this.#ends = [
-      app.session.on('bid', (bid) => void this.#follow(bid)),
+      // A frame with an age is one of this class's own look-ups.
+      app.session.on('bid', (sent) => sent.frame.ageMs ?? void this.#follow(sent)),
       running.value.auctions.subscribe((auctions) => this.#dismissBeaten(auctions)),
       () => running.release(0),
     ]
-    for (const bid of JSON.parse(sessionStore.getItem(this.#storageKey) ?? '[]') as SentBid[]) {
-      this.#unsettled.set(bid.auctionId, bid)
-      void this.#lookUp(bid)
-    }
+
+    this.#unsettled = new Set(JSON.parse(sessionStore.getItem(this.#storageKey) ?? '[]') as SentBid[])
+    for (const bid of this.#unsettled) this.#latest.set(bid.auctionId, bid)
+    for (const bid of this.#unsettled) void this.#lookUp(bid)
   }
 
-  dismiss(id: AuctionId): void {
-    this.shown.value = this.shown.peek().filter(({ auctionId }) => auctionId !== id)
+  isLatest(bid: SentBid): boolean {
+    return this.#latest.get(bid.auctionId) === bid
   }
 
-  stop(): void {
+  show(bid: SentBid, result: BidResult): void {
+    this.dismiss(bid)
+    this.shown.value = [...this.shown.peek(), { ...result, bid }]
+  }
+
+  dismiss(bid: SentBid): void {
+    this.shown.value = this.shown.peek().filter((notice) => notice.bid !== bid)
+  }
+
+  /** Reports a bid that the page had promised to send, and cannot. */
+  reportUnsent({ id, title }: AuctionView, reason: string): void {
+    const bid = { auctionId: id, title }
+    this.#replaceLatest(bid)
+    this.show(bid, { status: 'not_placed', reason })
+  }
+
+  leave(): void {
     for (const end of this.#ends) end()
-    for (const stop of this.#lateWatches.values()) stop()
-    this.#unsettled.clear()
   }
 
   /** The notice of an accepted bid looks like a lead, so it must not outlast one. */
   #dismissBeaten(auctions: ReadonlyMap<AuctionId, AuctionView>): void {
-    for (const bid of this.shown.peek()) {
+    for (const { bid, seq = Number.POSITIVE_INFINITY } of this.shown.peek()) {
       const auction = auctions.get(bid.auctionId)
-      if (bid.status === 'accepted' && auction?.you?.status === 'outbid' && isPlaced(bid, auction))
-        this.dismiss(bid.auctionId)
+      if (auction?.you?.status === 'outbid' && auction.seq > seq) this.dismiss(bid)
     }
   }
 
-  #isLatest(bid: SentBid): boolean {
-    return this.#unsettled.get(bid.auctionId) === bid
-  }
-
-  #show(bid: SentBid): void {
-    this.dismiss(bid.auctionId)
-    this.shown.value = [...this.shown.peek(), bid]
+  /** Old results go, but an earlier bid without one is still followed. */
+  #replaceLatest(next: SentBid): void {
+    this.#latest.set(next.auctionId, next)
+    this.shown.value = this.shown
+      .peek()
+      .filter(({ bid }) => bid.auctionId !== next.auctionId || this.#unsettled.has(bid))
   }
 
   #save(): void {
-    sessionStore.setItem(this.#storageKey, JSON.stringify([...this.#unsettled.values()]))
+    sessionStore.setItem(this.#storageKey, JSON.stringify([...this.#unsettled]))
   }
 
-  /** Without a result, the page shows the outcome. */
-  #settle(bid: SentBid, result?: Pick<SentBid, 'status' | 'reason'>): void {
-    if (!this.#isLatest(bid)) return
-    this.#unsettled.delete(bid.auctionId)
+  /** Without a result, the form shows the outcome. A closed session leaves the bid to the next one. */
+  #settle(bid: SentBid, result?: BidResult): void {
+    if (this.#app.session.state.name === 'closed') return
+    this.#unsettled.delete(bid)
     this.#save()
-    if (result === undefined) this.dismiss(bid.auctionId)
-    else this.#show({ ...bid, ...result })
+    if (result !== undefined) this.show(bid, result)
   }
 
   async #follow({ auction, frame, outcome }: SessionEvents['bid']): Promise<void> {
-    if (frame.type === 'withdraw_bid' || frame.type === 'reveal_bid') return
-    const offer =
-      frame.type === 'place_bid' ? frame.amount : frame.type === 'commit_bid' ? frame.commitment : undefined
+    // The lot's page repeats a reveal until the standing shows it.
+    if (frame.type === 'reveal_bid') return
     const bid: SentBid = {
       auctionId: frame.auctionId,
       title: auction?.title,
-      offer,
-      status: 'sending',
+      frame,
+      sentAtMs: platformClock.nowMs(),
     }
-    const page = location.hash
-    this.#lateWatches.get(bid.auctionId)?.()
-    this.dismiss(bid.auctionId)
-    this.#unsettled.set(bid.auctionId, bid)
+    this.#replaceLatest(bid)
+    this.#unsettled.add(bid)
     this.#save()
-    const showSending = (): unknown => this.#isLatest(bid) && this.#show(bid)
+
+    let isShown = false
+    const showSending = (): void => {
+      isShown = true
+      this.show(bid, { status: 'sending' })
+    }
     const timer = setTimeout(showSending, slowMs)
     window.addEventListener('hashchange', showSending)
-    try {
-      const answer = await outcome
-      const isTooLate =
-        this.#isLatest(bid) && answer.type === 'bid_rejected' && answer.code === 'auction_closed'
-      if (location.hash === page && !this.shown.peek().includes(bid)) this.#settle(bid)
-      else if (answer.type === 'bid_accepted') this.#settle(bid, { status: 'accepted' })
-      else this.#settle(bid, { status: 'not_placed', reason: sentenceOf(answer.code) })
-      if (isTooLate) this.#watchForExtension(bid, auction?.closesAt)
-    } catch (error) {
-      if (error instanceof ClientError && error.code === 'outcome_unknown') await this.#lookUp(bid)
-      else this.#settle(bid, { status: 'not_placed', reason: sentenceFor(error) })
-    } finally {
-      clearTimeout(timer)
-      window.removeEventListener('hashchange', showSending)
-    }
-  }
+    const answer = await outcome.catch((error: ClientError) => error)
+    clearTimeout(timer)
+    window.removeEventListener('hashchange', showSending)
 
-  /** A failure can extend a lot just after it has refused a bid. Source: docs/internals/spec.md TAP7. */
-  #watchForExtension(bid: SentBid, missedClose = 0): void {
-    const { session } = this.#app
-    const lot = session.lot(bid.auctionId)
-    let isInvited = false
-    const look = (): void => {
-      const { auction } = lot.getSnapshot()
-      if (auction === undefined) return
-      if (isEnded(auction)) {
-        if (isInvited) this.dismiss(bid.auctionId)
-        this.#lateWatches.get(bid.auctionId)?.()
-      } else if (
-        !isInvited &&
-        auction.closesAt > missedClose &&
-        hasTimeAgain(auction, session.serverNowMs())
-      ) {
-        isInvited = true
-        this.#show({ ...bid, title: auction.title, status: 'not_placed', reason: bidAgainWords })
-      }
+    if (answer instanceof Error) {
+      // The refusal of a later copy says nothing about the first.
+      const mayCount = answer.code === 'outcome_unknown' || (answer.code === 'frame_refused' && isShown)
+      if (mayCount) await this.#lookUp(bid)
+      else this.#settle(bid, { status: 'not_placed', reason: sentenceFor(answer) })
+      return
     }
 
-    const unsubscribe = lot.subscribe(look)
-    this.#lateWatches.set(bid.auctionId, () => {
-      this.#lateWatches.delete(bid.auctionId)
-      unsubscribe()
-    })
-    look()
+    // A lot that has closed or paused takes its form away, with the form's message.
+    const code = answer.type === 'bid_rejected' && answer.code
+    const losesForm = code === 'auction_closed' || code === 'auction_not_open'
+    this.#settle(bid, isShown || losesForm ? describeOutcome(answer) : undefined)
+    if (code === 'auction_closed')
+      (await loadFollowUps())?.watchForExtension(this.#app.session, this, bid, auction?.closesAt)
   }
 
   async #lookUp(bid: SentBid): Promise<void> {
-    const { http, session } = this.#app
-    if (this.#isLatest(bid)) this.#show({ ...bid, status: 'unconfirmed' })
-
+    this.show(bid, { status: 'unconfirmed' })
     // The session may have sent the bid again just before it gave up, or before the reload.
-    const lastSentMs = Date.now()
-    while (this.#isLatest(bid)) {
-      const isLate = Date.now() - lastSentMs > inTransitMs
-      const mayBeStale = watchForStaleReads()
-      try {
-        const auction = await http.auction(bid.auctionId)
-        // The site is back, so the session need not wait for the end of its backoff.
-        if (session.state.name === 'reconnecting') session.networkChanged(true)
-        if (isPlaced(bid, auction)) this.#settle(bid, { status: 'accepted' })
-        else if (isLate && !mayBeStale()) this.#settle(bid, { status: 'not_placed' })
-      } catch (error) {
-        const reason = sentenceFor(error)
-        if (error instanceof ProblemError && error.problem.status === 404)
-          this.#settle(bid, { status: 'not_placed', reason })
-      }
-      await new Promise((resolve) => setTimeout(resolve, slowMs))
-    }
+    const lastSentMs = platformClock.monotonicMs()
+    const found = await (await loadFollowUps())?.findOutcome(this.#app, bid, lastSentMs)
+    if (found !== undefined) this.#settle(bid, 'type' in found ? describeOutcome(found) : found)
   }
 }
+
+/** If only a reload can bring this code, the page asks for one, and a stored bid is looked up then. */
+const loadFollowUps = () => import('./bid-follow-ups.ts').catch(() => undefined)
+
+export const shareSentBids = (app: App): Share<SentBids> =>
+  share(app.session, 'sent', () => new SentBids(app))

@@ -1,8 +1,29 @@
 /** The Spanish texts of the notices. */
 export const spanish: Readonly<Record<string, string>> = {
   'Your bid is still being sent': 'Tu puja aún se está enviando',
-  'Your bid may not have arrived. Check the lot and bid again.':
-    'Puede que tu puja no haya llegado. Revisa el lote y vuelve a pujar.',
+  'Your bid may not have arrived. We are checking.':
+    'Puede que tu puja no haya llegado. Lo estamos comprobando.',
+  'Your bid cannot be confirmed': 'No se puede confirmar tu puja',
+  'Your withdrawal is still being sent': 'La retirada de tu puja aún se está enviando',
+  'Your withdrawal may not have arrived. We are checking.':
+    'Puede que la retirada de tu puja no haya llegado. Lo estamos comprobando.',
+  'Your withdrawal was accepted': 'La retirada de tu puja fue aceptada',
+  'Your bid was not withdrawn': 'Tu puja no se retiró',
+  'Your withdrawal cannot be confirmed': 'No se puede confirmar la retirada de tu puja',
+  'This is about an earlier attempt.': 'Se trata de un intento anterior.',
+  'When we checked, you had a hidden bid on this lot.':
+    'Al comprobarlo, tenías una puja oculta en este lote.',
+  'When we checked, you had no bid on this lot.': 'Al comprobarlo, no tenías ninguna puja en este lote.',
+  'When we checked, you were in the lead with your bid of {0}.':
+    'Al comprobarlo, ibas en cabeza con tu puja de {0}.',
+  'When we checked, your bid of {0} had been outbid.': 'Al comprobarlo, tu puja de {0} había sido superada.',
+  'When we checked, your bid was {0}.': 'Al comprobarlo, tu puja era de {0}.',
+  'No confirmation has arrived. Check the result before you try again.':
+    'No ha llegado la confirmación. Comprueba el resultado antes de volver a intentarlo.',
+  'This lot takes no bids now, so your bid will not be placed.':
+    'Este lote no admite pujas ahora, así que tu puja no se realizará.',
+  'Nothing was changed. Your maximum stands.': 'No se cambió nada. Tu máximo se mantiene.',
+  '{0} the price to': '{0} el precio a',
   'Your bid was accepted': 'Tu puja fue aceptada',
   'Your bid was not placed': 'Tu puja no se realizó',
   'A lot was corrected after you bid': 'Se corrigió un lote después de tu puja',
