@@ -85,8 +85,9 @@ test.runIf(here)(
       // A look-up is a bid that is a day old. It gets through, and so does its response.
       let isLookingUp = false
       socket.onMessage((frame) => {
-        isLookingUp ||= frame.includes('"ageMs":86400000')
-        if (isLookingUp || !frame.includes(lost)) server.send(frame)
+        const isLookUp = frame.includes('"ageMs":86400000')
+        isLookingUp ||= isLookUp
+        if (isLookUp || !frame.includes(lost)) server.send(frame)
       })
       server.onMessage((frame) => (frame.includes(lost) && !isLookingUp) || socket.send(frame))
     })
