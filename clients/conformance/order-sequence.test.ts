@@ -425,6 +425,83 @@ test.runIf(hasPython)('CLIENT80 Python does not send an old order again', { time
   expect(JSON.parse(told)).toEqual(['outcome_unknown', 1, { count: 0 }])
 })
 
+/** The order's caller gives up, while the cancellation that shares its request still waits. */
+const resignedTrader = `
+import asyncio, json, sys, time
+from martillo import http
+from martillo.api import Api
+
+async def main():
+    api = Api(sys.argv[1], sys.argv[2], timeout_s=0.1)
+    loop, attempts, ask = asyncio.get_running_loop(), [], http._ask
+
+    def lose_orders(request, timeout_s):
+        if b"price" not in request.data:
+            return ask(request, 30)
+        attempts.append(request)
+        loop.call_soon_threadsafe(order.cancel)
+        time.sleep(3 * timeout_s)
+        raise TimeoutError()
+
+    http._ask = lose_orders
+    sell = {"bookId": sys.argv[3], "side": "sell", "quantity": 1, "number": 2, "price": 1002}
+    order = asyncio.ensure_future(api.place_order(sell))
+    cancellation = asyncio.ensure_future(api.cancel_orders({"marketId": sys.argv[3].split(":")[0], "upTo": 2}))
+    print(json.dumps([await cancellation, len(attempts)]))
+
+asyncio.run(main())
+`
+
+test.runIf(hasPython)(
+  'CLIENT80 Python does not send an old order again whose caller has given up',
+  { timeout },
+  async () => {
+    const told = await runPython(resignedTrader, house.server.url, token, await openMarket(house))
+    expect(JSON.parse(told)).toEqual([{ count: 0 }, 1])
+  },
+)
+
+/** Order 1 was refused long ago. The trader sends it again, and is told to slow down first. */
+const throttledTrader = `
+import asyncio, json, sys
+from email.message import Message
+from martillo import http
+from martillo.api import Api
+
+async def main():
+    api = Api(sys.argv[1], sys.argv[2])
+    sell = lambda number, quantity=1: api.place_order(
+        {"bookId": sys.argv[3], "side": "sell", "quantity": quantity, "number": number, "price": 1000 + number}
+    )
+    await asyncio.gather(sell(1, 10**12), sell(2), sell(3), return_exceptions=True)
+    loop, has_left, ask = asyncio.get_running_loop(), asyncio.Event(), http._ask
+
+    def throttle_once(request, timeout_s):
+        http._ask = ask
+        loop.call_soon_threadsafe(has_left.set)
+        return 429, b"", 0, Message()
+
+    http._ask = throttle_once
+    again = asyncio.ensure_future(sell(1, 10**12))
+    await has_left.wait()
+    cancellation = api.cancel_orders({"marketId": sys.argv[3].split(":")[0], "upTo": 1000})
+    error, cancelled, _ = await asyncio.gather(again, cancellation, sell(4), return_exceptions=True)
+    print(json.dumps([error.code, cancelled]))
+
+asyncio.run(main())
+`
+
+test.runIf(hasPython)(
+  "CLIENT27 the repeated refusal of an old order narrows none of Python's cancellations",
+  { timeout },
+  async () => {
+    const bookId = await openMarket(house)
+    const told = await runPython(throttledTrader, house.server.url, token, bookId)
+    expect(JSON.parse(told)).toEqual(['funds_insufficient', { count: 2 }])
+    expect((await readBook(bookId)).resting).toEqual([1_004])
+  },
+)
+
 /** The first request is held until the order behind it has ended. */
 const heldTrader = `
 import asyncio, json, sys, threading

@@ -3,7 +3,7 @@
  * would cancel them if the batch were resent.
  *
  * Invariant: `upTo` is never lowered below a number that the session has used before the cancellation. The client knows that
- * number only when the exchange has just judged an order as new, or when it has just read the account.
+ * number only when the exchange has just judged an order as new, or when a leader has just confirmed the account.
  * Source: docs/internals/spec.md CLIENT27.
  */
 import type { BatchedRequest } from '../../../protocol/exchange/exchange.ts'

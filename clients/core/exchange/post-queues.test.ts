@@ -9,7 +9,7 @@ interface Sent {
   readonly path: string
   readonly body: { readonly number?: number; readonly requests?: readonly { readonly number?: number }[] }
   readonly headers: Readonly<Record<string, string>>
-  answer(body: object, status?: number): void
+  answer(body: object, status?: number, headers?: Record<string, string>): void
   lose(): void
 }
 
@@ -29,7 +29,8 @@ function open(unreachableRepeatsMax = 0) {
           path: new URL(url).pathname,
           body: JSON.parse(body as string),
           headers,
-          answer: (value, status = 200) => resolve(new Response(JSON.stringify(value), { status })),
+          answer: (value, status = 200, headers = {}) =>
+            resolve(new Response(JSON.stringify(value), { status, headers })),
           lose: () => reject(new Error('lost')),
         })
       }),
@@ -125,6 +126,28 @@ it('CLIENT27 a refusal shows the last number too, unless it may be a repeated on
   alone.answer({ count: 9 })
   ;(await next()).answer({ answers: [{ code: halted.code }, { count: 0 }], problems: [halted] })
   expect((await next()).body.requests).toMatchObject([{ number: 3 }, { upTo: 3 }, { number: 4 }])
+})
+
+it.each([problem('rate_limited', 429), problem('overloaded', 503)])(
+  'CLIENT27 a refusal that follows $code may be that of an old order, and narrows no cancellation',
+  async (busy) => {
+    const { cancelAll, clock, next, sell, sent } = open()
+    void Promise.all([sell(1), cancelAll(), sell(10)])
+    ;(await next()).answer(busy, busy.status, { 'retry-after': '0' })
+
+    await vi.waitUntil(() => clock.advance(1) ?? sent.length > 0, { interval: 1 })
+    const retry = await next()
+    expect(retry.headers).toHaveProperty('idempotency-age')
+    retry.answer(problem('funds_insufficient', 409), 409)
+    expect((await next()).body).toEqual({ marketId: 'm', upTo: 1_000 })
+  },
+)
+
+it('CLIENT27 an account that may be out of date narrows no cancellation', async () => {
+  const { cancelAll, http, next } = open()
+  void Promise.all([placeOrder(http, order), cancelAll(), placeOrder(http, order)])
+  ;(await next()).answer({ numbers: [7] }, 200, { 'possibly-stale': 'true' })
+  expect((await next()).body.requests).toMatchObject([{ number: 8 }, { upTo: 1_000 }])
 })
 
 it('CLIENT26 orders without a number share a request with the cancellations that cover them', async () => {

@@ -5,8 +5,8 @@
  *   waiting ──all that one batch can hold──▶ one request ──response──▶ the next request
  *      └── an order, after `timeoutMs` or behind a request without a response ──▶ not_placed
  *
- * Invariant: a request is sent only together with all earlier ones that have not ended, or after them. An order is not
- * sent again once it is twice `timeoutMs` old, unless its caller asks for that.
+ * Invariant: a request is sent only together with all earlier ones that have not ended, or after them. An order in
+ * doubt is not sent again once it is twice `timeoutMs` old, unless its caller asks for that.
  * Source: docs/internals/spec.md CLIENT26, CLIENT27, CLIENT80.
  */
 import type { AccountBody, BatchBody } from '../../../protocol/exchange/exchange-answers.ts'
@@ -53,7 +53,10 @@ export interface PostQueuesOptions {
     key: RequestId | undefined,
     options: SendOptions,
   ) => Promise<object>
-  readonly readAccount: (marketId: string) => Promise<AccountBody>
+  /** Reads the highest number that each of the trader's sessions has used. */
+  readonly readNumbers: (
+    marketId: string,
+  ) => Promise<Pick<AccountBody, 'numbers'> & { readonly isPossiblyStale: boolean }>
 }
 
 interface Call extends Post {
@@ -67,6 +70,8 @@ interface Call extends Post {
   hasHadTurn: boolean
   isInFlight: boolean
   isOverdue: boolean
+  /** Whether it may carry `Idempotency-Age`. The exchange then repeats a refusal of its number, however old that is. */
+  isRetry: boolean
   /** When an attempt that may have taken effect was sent, by the monotonic clock. */
   doubtedMs: number | undefined
 }
@@ -76,6 +81,12 @@ interface Queue {
   readonly calls: Set<Call>
   /** It halves with each refusal, because a full server still takes a few commands of each trader. */
   batchMax: number
+}
+
+/** The highest number that a session has used. One that may be out of date can number an order, but not narrow a cancellation. */
+interface LastNumber {
+  readonly usedTo: number
+  readonly isPossiblyStale: boolean
 }
 
 /** The most numbers that one order tries. */
@@ -114,6 +125,7 @@ export class PostQueues {
         hasHadTurn: false,
         isInFlight: false,
         isOverdue: false,
+        isRetry: post.options.headers !== undefined,
         doubtedMs: undefined,
       }
       const cancelTimeout = clock.setTimer(timeoutMs, () => {
@@ -128,15 +140,16 @@ export class PostQueues {
 
   async #run(key: string, queue: Queue): Promise<void> {
     this.#queues.set(key, queue)
-    let usedTo: number | undefined
+    let last: LastNumber | undefined
     while (queue.calls.size > 0) {
-      if (usedTo === undefined && listOldest(queue).some(({ needsNumber }) => needsNumber)) {
-        usedTo = await this.#readUsedTo(queue)
+      if (last === undefined && listOldest(queue).some(({ needsNumber }) => needsNumber)) {
+        last = await this.#readLastNumber(queue)
         continue
       }
 
-      const calls = takeTurn(queue, usedTo)
-      usedTo = await this.#send(queue, calls)
+      const calls = takeTurn(queue, last)
+      const usedTo = await this.#send(queue, calls)
+      last = usedTo === undefined ? undefined : { usedTo, isPossiblyStale: false }
 
       for (const call of calls.filter((one) => queue.calls.has(one))) {
         call.isInFlight = false
@@ -146,12 +159,12 @@ export class PostQueues {
     this.#queues.delete(key)
   }
 
-  /** Returns the highest number that the session has used. If that fails, it ends the calls that need a number. */
-  async #readUsedTo(queue: Queue): Promise<number | undefined> {
+  /** If the read fails, this ends the calls that need a number. */
+  async #readLastNumber(queue: Queue): Promise<LastNumber | undefined> {
     const [{ request }] = queue.calls as Iterable<Call> as [Call]
     try {
-      const { numbers } = await this.#options.readAccount(findMarket(request))
-      return numbers[request.session ?? 0] ?? 0
+      const { isPossiblyStale, numbers } = await this.#options.readNumbers(findMarket(request))
+      return { usedTo: numbers[request.session ?? 0] ?? 0, isPossiblyStale }
     } catch (error) {
       for (const call of queue.calls)
         if (error instanceof ClientError) dropOrder(call, error.message)
@@ -182,7 +195,7 @@ export class PostQueues {
       results = calls.map((call) => explainFailure(error, call))
     }
 
-    const mayBeResent = calls.some(({ doubtedMs, options }) => doubtedMs !== undefined || options.headers)
+    const mayBeResent = calls.some(({ doubtedMs, isRetry }) => doubtedMs !== undefined || isRetry)
     for (const [at, call] of calls.entries()) {
       call.needsNumber = mayTakeNextNumber(call, results[at], queue)
       if (call.needsNumber) call.doubtedMs = undefined
@@ -208,6 +221,9 @@ export class PostQueues {
           call.options.onDoubt?.()
         }
         stopIfTooOld(calls, clock.monotonicMs() - 2 * timeoutMs)
+      },
+      onRetry() {
+        for (const call of calls) call.isRetry = true
       },
     }
     if (calls.length === 1) return [await post(path, buildBody(request), key, shared)]
@@ -269,10 +285,10 @@ function listOldest({ batchMax, calls }: Queue): readonly Call[] {
   return oldest
 }
 
-/** Chooses the calls of the next request. With `usedTo`, it numbers the orders that need it, and narrows the cancellations. */
-function takeTurn(queue: Queue, usedTo: number | undefined): readonly Call[] {
+/** Chooses the calls of the next request. With `last`, it numbers the orders that need it, and narrows the cancellations. */
+function takeTurn(queue: Queue, last: LastNumber | undefined): readonly Call[] {
   const oldest = listOldest(queue)
-  let highest = usedTo ?? 0
+  let highest = last?.usedTo ?? 0
   const drafts = oldest.map(({ needsNumber, request }) => {
     const numbered = needsNumber ? { ...request, number: highest + 1 } : request
     const orders = listEntries(numbered).filter(
@@ -281,7 +297,7 @@ function takeTurn(queue: Queue, usedTo: number | undefined): readonly Call[] {
     highest = Math.max(highest, ...orders.map(findReach).filter(Number.isSafeInteger))
     return { request: numbered }
   })
-  narrowCancellations(drafts, usedTo)
+  if (!last?.isPossiblyStale) narrowCancellations(drafts, last?.usedTo)
 
   const requests = drafts.map(({ request }) => request)
   const calls = oldest.slice(0, countMergeable(requests, queue.batchMax, bodyBytesMax))

@@ -107,6 +107,8 @@ export interface SendOptions {
   readonly isAnonymous?: true
   /** Called when an attempt at a write may have taken effect without its response, so that a retry can find its own work. It stops the retries by throwing. */
   readonly onDoubt?: () => void
+  /** Called when a write is going to be sent again after status 429 or 503. */
+  readonly onRetry?: () => void
 }
 
 interface Content extends SendOptions {
@@ -293,6 +295,7 @@ export class HttpRequester extends Opaque {
 
       if (!asksForRetry(received, write) || repeatsMax <= 0) throw failureOf(received)
       repeatsMax -= 1
+      write?.onRetry?.()
       await this.#pause(headers.get('retry-after'))
     }
   }
@@ -390,7 +393,7 @@ export class HttpRequester extends Opaque {
   }
 }
 
-function answerOf<Answer>({ response, text }: Received): Answer {
+export function answerOf<Answer>({ response, text }: Received): Answer {
   // Callers of routes that return 204 read no fields, so an empty object is enough.
   if (response.status === 204) return {} as Answer
   const read = readJson(text, answerDepthMax)

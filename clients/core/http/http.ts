@@ -11,6 +11,7 @@ import type {
   OrderAnswer,
   OrdersBody,
 } from '../../../protocol/exchange/exchange-answers.ts'
+import { staleHeader } from '../../../protocol/http/consistency.ts'
 import type {
   AuctionsBody,
   BidsBody,
@@ -81,7 +82,7 @@ import { callRoute, fillPath } from '../api/call.ts'
 import { copyRequest } from '../exchange/copy-request.ts'
 import { type OrderOptions, PostQueues } from '../exchange/post-queues.ts'
 import type { OrderRequest } from '../session-types.ts'
-import { type HouseHttpOptions, HttpRequester, timeoutMsDefault } from './http-requester.ts'
+import { answerOf, type HouseHttpOptions, HttpRequester, timeoutMsDefault } from './http-requester.ts'
 
 /** The actions that an auction's manager can take. Each is the last segment of a route. */
 export type AuctionAction = 'close' | 'cancel' | 'pause' | 'resume'
@@ -135,7 +136,11 @@ export class HouseHttp extends HttpRequester {
       clock: options.clock,
       timeoutMs: options.timeoutMs ?? timeoutMsDefault,
       post: (...request) => super.send('POST', ...request),
-      readAccount: (marketId) => this.account(marketId, { limit: 1 }),
+      readNumbers: async (market) => {
+        const received = await this.exchange('GET', fillPath('/accounts/:market?limit=1', { market }))
+        const { numbers } = answerOf<AccountBody>(received)
+        return { numbers, isPossiblyStale: Boolean(received.response.headers.get(staleHeader)) }
+      },
     })
   }
 

@@ -2,7 +2,7 @@
 
 Concurrent requests would overtake each other, and a higher order number uses up a lower one. So one request is in
 flight, and those that wait leave together in the next. An order that waits too long, or behind a request that gets no
-response, is not placed. None is sent again once it is twice `timeout_s` old.
+response, is not placed. One in doubt is not sent again once it is twice `timeout_s` old.
 Source: docs/internals/spec.md CLIENT27, CLIENT80.
 """
 
@@ -43,6 +43,8 @@ class _Call:
     too_old_ms: float
     is_in_flight: bool = False
     is_overdue: bool = False
+    # It has carried `Idempotency-Age`. The exchange then repeats a refusal of its number, however old that is.
+    is_retry: bool = False
     # When an attempt that may have taken effect was sent.
     doubted_ms: float | None = None
 
@@ -86,9 +88,14 @@ class Turn:
         for call in self._calls:
             call.doubted_ms = call.doubted_ms or self._began_ms
 
-        old = (call for call in self._calls if call.is_overdue and call.too_old_ms <= monotonic_ms())
-        if any(places_orders(call.path, call.body) for call in old):
+        # A call whose caller has given up has no timer that would make it overdue.
+        ending = (call for call in self._calls if call.is_overdue or call.result.done())
+        if any(call.too_old_ms <= monotonic_ms() and places_orders(call.path, call.body) for call in ending):
             raise _TooOld
+
+    def note_retry(self) -> None:
+        for call in self._calls:
+            call.is_retry = True
 
 
 Post = Callable[[str, Body, dict[str, str], Turn], Awaitable[Any]]
@@ -155,7 +162,7 @@ class OrderQueues:
             _settle(call, result)
 
         sent = [entry for call in calls for entry in call.entries]
-        is_resent = any(call.doubted_ms is not None for call in calls)
+        is_resent = any(call.doubted_ms is not None or call.is_retry for call in calls)
         used_to = find_used_to(sent, _list_answers(results), may_repeat_refusals=is_resent or is_refused_whole)
         if used_to is not None:
             _narrow_waiting(queue, used_to)
