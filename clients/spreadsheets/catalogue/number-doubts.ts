@@ -2,7 +2,7 @@
 import { isSameTitle, isSimilar } from '../../../protocol/office/same-title.ts'
 import { RetitledLots } from './earlier-imports.ts'
 import { candidatesMax, groupByTitle, groupItems } from './likeness.ts'
-import { FitIndex, type LotTraits, type RowTraits } from './traits.ts'
+import { FitIndex, type LotTraits, measureFit, type RowTraits } from './traits.ts'
 
 /** `moved`: the file and the sale have an item under different numbers. `changed`: the row may as well be an edit. */
 type Doubt = 'moved' | 'changed'
@@ -17,6 +17,8 @@ export class NumberDoubts {
   readonly #lotsByText: ReadonlyMap<string, readonly LotTraits[]>
   readonly #rowsByTitle: ReadonlyMap<string, readonly RowTraits[]>
   readonly #numbersInFile: ReadonlySet<string>
+  /** For each lot, the row that has its number and its title. */
+  readonly #kept: ReadonlyMap<LotTraits | undefined, RowTraits>
   /** By title: the rows and the lots whose numbers do not bring them together with that title. */
   readonly #looseRows: ReadonlyMap<string, readonly RowTraits[]>
   readonly #looseLots: ReadonlyMap<string, readonly LotTraits[]>
@@ -37,6 +39,7 @@ export class NumberDoubts {
 
     const isInPlace = (row: RowTraits): boolean => this.findOwnLot(row)?.title === row.title
     const kept = new Map(rows.filter(isInPlace).map((row) => [this.findOwnLot(row), row]))
+    this.#kept = kept
     const looseRows = rows.filter((row) => !isInPlace(row))
     this.#looseRows = groupByTitle(looseRows)
     this.#looseLots = groupByTitle(lots.filter((lot) => !kept.has(lot)))
@@ -64,8 +67,10 @@ export class NumberDoubts {
 
   findDoubt(row: RowTraits): Doubt | undefined {
     const own = this.findOwnLot(row)
-    if (own === undefined) return this.#doubtNewNumber(row)
-    return own.title === row.title ? this.#doubtNamesake(row, own) : this.#doubtNewTitle(row, own)
+    if (own?.title === row.title) return this.#doubtNamesake(row, own)
+
+    const doubt = own === undefined ? this.#doubtNewNumber(row) : this.#doubtNewTitle(row, own)
+    return doubt ?? (this.#wasPushedOut(row) ? 'changed' : undefined)
   }
 
   /** The lots that a row may be if its title was corrected. */
@@ -106,6 +111,14 @@ export class NumberDoubts {
     const isDisplaced = this.#listLoose(row).some(({ lot }) => this.#numbersInFile.has(lot.lot))
     if (isDisplaced) return 'moved'
     return this.listRetitled(row).length > 0 ? 'changed' : undefined
+  }
+
+  /** Whether the row fits a lot better than the namesake does that now has the lot's number. */
+  #wasPushedOut(row: RowTraits): boolean {
+    return this.fits.listSharers(row).some((lot) => {
+      const holder = this.#kept.get(lot)
+      return holder !== undefined && measureFit(row, lot) > measureFit(holder, lot)
+    })
   }
 
   #listLoose({ title }: RowTraits): readonly LotTraits[] {

@@ -142,6 +142,15 @@ describe('CLI41 forty numbered heifers', () => {
     expect(listChanged(await compare([...heifers, added], store(heifers), true))).toEqual(['41 added'])
   })
 
+  it('get a question if a new heifer takes the number of the last', async () => {
+    const tagged = heifers.map((item) => ({ ...item, description: `Tag ${item.lot}`, reserve: 50 }))
+    const file = tagged
+      .toSpliced(39, 0, { title: 'Heifer', description: 'Red poll', reserve: 50 })
+      .map((item, at) => ({ ...item, number: at + 1 }))
+    expect((await compare(file, store(tagged), true)).errors).toMatchObject([{ code: 'lots_moved' }])
+    expect(listChanged(await compare(file, store(tagged), true, new Map(), 'items'))).toEqual(['41 added'])
+  })
+
   it('get both after one question', async () => {
     const file = [...repriced, added]
     expect((await compare(file, store(heifers), true)).errors).toMatchObject([

@@ -80,7 +80,7 @@ export function readTraits(
 }
 
 /** Counts the filled details that agree. The same description outweighs them all. */
-function measureFit(row: RowTraits, lot: LotTraits): number {
+export function measureFit(row: RowTraits, lot: LotTraits): number {
   const isSameText = row.description !== '' && row.description === lot.description
   const same = row.details.filter((text, at) => text !== '' && text === lot.details[at])
   return same.length + (isSameText ? row.details.length + 1 : 0)
@@ -109,12 +109,16 @@ export class FitIndex {
     return [description, ...details].flatMap((text, at) => (text === '' ? [] : `${title} ${at} ${text}`))
   }
 
+  /** Lots of the row's title that share a value with it. */
+  listSharers(row: RowTraits): LotTraits[] {
+    const twin = this.#byLooks.get(row.title + row.looks)
+    const sharers = FitIndex.#listKeys(row).flatMap((key) => this.#byValue.get(key) ?? [])
+    return twin === undefined ? sharers : [twin, ...sharers]
+  }
+
   findBetter(row: RowTraits, lot: LotTraits): LotTraits | undefined {
     if (row.looks === lot.looks) return undefined
     const fit = measureFit(row, lot)
-    const rivals = FitIndex.#listKeys(row).flatMap((key) => this.#byValue.get(key) ?? [])
-    return [this.#byLooks.get(row.title + row.looks), ...rivals].find(
-      (rival) => rival !== undefined && measureFit(row, rival) > fit,
-    )
+    return this.listSharers(row).find((rival) => measureFit(row, rival) > fit)
   }
 }
