@@ -84,3 +84,23 @@ test('SHARE3 at the limit, the latest new date waits, and other mail is dropped 
   clock.advance(86_400_001)
   expect(await enforce(move(102))).toBe('sent')
 })
+
+test('SHARE3 only 2,500 corrections wait, and a further one is dropped and recorded', async () => {
+  const clock = new ManualClock()
+  const shares = new SellerShares(clock)
+  const fates: string[] = []
+  const source = { noteFate: async (_: MailNotice, fate: string) => fates.push(fate) > 0 }
+  const correct = (lot: number) => buildNotice('mal', { kind: 'LOT_CORRECTED', about: `lot-${lot}`, atMs: 1 })
+  const isHeld = async (lot: number) => {
+    const result = await shares.enforce(source, { notice: correct(lot), channel: 'mail', dailyLimit: 4 })
+    return result?.ok === false && result.failure === 'held'
+  }
+  expect(countSent(shares, correct, 4)).toBe(1)
+
+  for (let lot = 1; lot <= 2_500; lot++) await isHeld(lot)
+  expect([await isHeld(2_501), await isHeld(1), fates]).toEqual([false, true, ['seller_limit']])
+
+  // Those that no longer come back leave their room to others.
+  clock.advance(600_000)
+  expect(await isHeld(2_502)).toBe(true)
+})

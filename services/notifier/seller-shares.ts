@@ -22,6 +22,13 @@ const messagesPerPersonMax = 30
 const countsKept = 200_000
 /** How often a correction that waits looks at the share again. */
 const recheckMs = 60_000
+/**
+ * Corrections of all sellers that wait at a time. Each keeps its place in a publisher, which stops every notification of the
+ * site once 10,000 wait, by default.
+ */
+const waitingMax = 2_500
+/** A correction that has not come back for this long was settled for another reason. */
+const settledAfterMs = 10 * recheckMs
 
 interface Limit {
   readonly key: string
@@ -78,6 +85,8 @@ export class SellerShares {
   readonly #latest = new LRUCache<string, string>({ max: countsKept })
   /** The corrections that have had to wait. */
   readonly #held = new LRUCache<string, true>({ max: countsKept })
+  /** When each correction that still waits was last put back, the earliest first. */
+  readonly #waiting = new Map<string, number>()
 
   constructor(clock: Pick<Clock, 'monotonicMs'>) {
     this.#clock = clock
@@ -85,7 +94,8 @@ export class SellerShares {
 
   /**
    * Returns the result of a message that must not leave now. At a limit, a correction waits until a later one takes its place.
-   * Any other message is dropped, and its reader's record says so. Rejects if that record cannot be reached.
+   * Any other message is dropped, and so is a correction for which there is no room to wait. Its reader's record says so.
+   * Rejects if that record cannot be reached.
    */
   async enforce(
     source: Pick<MailSource, 'noteFate'>,
@@ -93,8 +103,8 @@ export class SellerShares {
   ): Promise<PostResult | undefined> {
     if (notice.seller === undefined) return undefined
     const detail = this.explainRefusal(notice, dailyLimit, draft)
-    if (isCorrection(notice.kind)) return this.#holdCorrection(notice, detail)
-    if (detail === undefined) return undefined
+    const held = isCorrection(notice.kind) ? this.#holdCorrection(notice, detail) : undefined
+    if (held !== undefined || detail === undefined) return held
 
     // Until an upgrade has finished, only a dead letter can show the drop of an e-mail.
     const isShown = await source.noteFate(notice, 'seller_limit', channel)
@@ -104,13 +114,24 @@ export class SellerShares {
   #holdCorrection(notice: MailNotice, detail: string | undefined): PostResult | undefined {
     const series = nameRepeats(notice)
     const name = `${series} ${notice.atMs} ${notice.seq}`
+    this.#waiting.delete(name)
     if (!this.#held.has(name)) this.#latest.set(series, name)
     if ((this.#latest.get(series) ?? name) !== name)
       return { ok: false, failure: 'obsolete', detail: 'A later correction has taken its place.' }
-    if (detail === undefined) return undefined
+    if (detail === undefined || this.#countWaiting() >= waitingMax) return undefined
 
     this.#held.set(name, true)
+    this.#waiting.set(name, this.#clock.monotonicMs())
     return { ok: false, failure: 'held', detail, retryAfterMs: recheckMs }
+  }
+
+  #countWaiting(): number {
+    const sinceMs = this.#clock.monotonicMs() - settledAfterMs
+    for (const [name, atMs] of this.#waiting) {
+      if (atMs > sinceMs) break
+      this.#waiting.delete(name)
+    }
+    return this.#waiting.size
   }
 
   /** Says why this message must not be sent, if a limit is reached. `dailyLimit` is the channel's, if it has one. */
