@@ -26,8 +26,12 @@ const senders = {
 /** These create the mailer or pass it on. */
 const wiring = ['lib/mail/mailer.ts', 'server/office/index.ts', 'services/notifier/index.ts']
 
+/** The mailer itself. */
+const transport = ['lib/mail/connection-pool.ts', 'lib/mail/mailer.ts']
+
 const namesMailer = /\b(create)?Mailer\b/
-const callsMailer = /mailer(\(\))?[?!]?\s*\.(send|sendInTurn)\b|import\('nodemailer'\)|from 'nodemailer'/i
+const callsMailer =
+  /mailer(\(\))?[?!]?\s*\.(send|sendInTurn)\b|import\('nodemailer'\)|from 'nodemailer'|new ConnectionPool\b/i
 
 function listSources(): { readonly path: string; readonly source: string }[] {
   const folders = ['cmd', 'deployment', 'lib', 'server', 'services']
@@ -54,5 +58,5 @@ it('WARN5 only the listed files can send mail; other code queues it, and reads `
 })
 
 it('WARN5 only the listed senders call the mailer', () => {
-  expect(listMatching(callsMailer)).toEqual([...sendingFiles, 'lib/mail/mailer.ts'].sort())
+  expect(listMatching(callsMailer)).toEqual([...sendingFiles, ...transport].sort())
 })

@@ -40,7 +40,7 @@ import { playTransfers } from './testing/customers.ts'
 import { playGala } from './testing/gala.ts'
 import { playGiving } from './testing/giving.ts'
 import { recordHeldWins } from './testing/held-wins.ts'
-import { playDeliveredNotices, playInterests } from './testing/interests.ts'
+import { playDeliveredNotices, playInterests, playRecordedMessages } from './testing/interests.ts'
 import { playDepositRefunds, playInvoices, playMoneyCorrections } from './testing/invoices.ts'
 import { recordLinks } from './testing/links.ts'
 import { recordLiveSale } from './testing/live-stream.ts'
@@ -840,6 +840,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-own-sellers': ownSellers,
   'v1-interests': playInterests,
   'v1-delivered-notices': playDeliveredNotices,
+  'v1-recorded-messages': playRecordedMessages,
   'v1-staff-jobs': playStaffJobs,
   'v1-site-users': () => withFeatures(35, recordSiteUsers),
 }

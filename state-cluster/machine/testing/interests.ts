@@ -77,3 +77,34 @@ export function playDeliveredNotices(): EntryTuple[] {
   house.pass(60_000).ask({ type: 'begin_timeline', timeline: 'restored' })
   return house.entries
 }
+
+/** Uses the feature `recorded_messages`: the fates of an operator's mail, and a correction that passes a waiting notice. */
+export function playRecordedMessages(): EntryTuple[] {
+  const house = new Sale()
+  const features = Array.from({ length: featureNumbers.recorded_messages }, (_, at) => at + 1)
+  house.ask({ type: 'configure_house', settings: house.state.house.settings, features })
+  house.enlist()
+
+  const serverId = 's1' as ServerId
+  const buyerIds = ['ann', 'bob', 'cy'] as SubjectId[]
+  for (const buyerId of buyerIds) {
+    house.buyer(buyerId, ['clocks'])
+    house.ask({ type: 'change_buyer', buyerId, email: `${buyerId}@example.org` })
+    house.ask({ type: 'set_interest_notices', buyerId, isOn: true })
+    house.ask({ type: 'queue_mail', kind: 'INVITATION', serverId, buyerId, isByOperator: true })
+  }
+
+  const buyerId = 'ann' as SubjectId
+  const invitation = { kind: 'INVITATION', atMs: house.atMs }
+  for (const fate of ['queued', 'failed', 'unverified'] as const) {
+    const notes = [{ buyerId, message: { ...invitation, fate } }]
+    house.ask({ type: 'note_messages', notes, replaces: fate === 'failed' })
+  }
+
+  const saleId = 'spring' as SaleId
+  house.ask({ type: 'note_told', buyerId, channel: 'mail', saleId, facts: { hasEarlierLot: true } })
+  house.ask({ type: 'note_news', buyerIds, channels: ['mail'], fromMs: house.atMs, saleId })
+  house.ask({ type: 'note_sale_change', buyerIds, saleId })
+  house.pass(5_000).ask({ type: 'queue_matches', serverId })
+  return house.entries
+}

@@ -7,12 +7,18 @@ import { findLeastLoaded } from './live-servers.ts'
 import type { Model } from './model.ts'
 import { notify } from './outbox.ts'
 
-/** A sale without a closing time has its date from its lots, so its readers may need a correction. */
+/** A sale's readers may need a correction if it has its date from its lots, or if a lot now closes well before it. */
 export function reportNewClose(model: Model, lot: ModelLot, fromMs: number): void {
   const sale = model.sales.ofLot(lot)
   const isMoved = lot.closesAt < fromMs || lot.closesAt >= fromMs + 3_600_000
-  if (!model.reportsRewording || !isMoved || lot.liveSale || !sale || sale.terms.closesAtMs !== undefined)
-    return
+  if (!model.reportsRewording || !isMoved || lot.liveSale || !sale) return
+
+  const { closesAtMs: saleCloseMs } = sale.terms
+  if (saleCloseMs !== undefined) {
+    const isEarlier = lot.closesAt < fromMs && lot.closesAt <= saleCloseMs - 3_600_000
+    if (!model.reportsEarlierLots || !isEarlier) return
+  }
+
   const sender = findLeastLoaded(model)
   if (sender !== undefined) notify(model, sender, undefined)
 }

@@ -23,6 +23,7 @@ export function configure(model: Model, command: Extract<Command, { type: 'confi
   model.followsStandings ||= command.features.includes(featureNumbers.own_records)
   model.correctsBids ||= command.features.includes(featureNumbers.corrections)
   model.reportsRewording ||= command.features.includes(featureNumbers.delivered_notices)
+  model.reportsEarlierLots ||= command.features.includes(featureNumbers.recorded_messages)
   model.hasWaitingBook ||= command.features.includes(featureNumbers.waiting_book)
   model.hasBooks ||= command.features.includes(featureNumbers.invoices)
   model.hasAccounts ||= command.features.includes(featureNumbers.customer_accounts)

@@ -60,6 +60,7 @@ export abstract class Model {
   readonly incidents: { id: string; subject: string; auctionId: string; pausedAt: number | undefined }[] = []
   restoresLastMinutes = false
   reportsRewording = false
+  reportsEarlierLots = false
   settings: HouseSettings = { outageExtensionMinMs: 5_000, outageThresholdMs: 2_000 }
   atMs = 0
   hasLedger = false
