@@ -81,11 +81,12 @@ export async function runRole(
   if (flags.opensOffice) openBrowser(facts.signIn ?? facts.url, io)
   const demo = hasDemo ? demoIn(listening, isJson, io) : undefined
   await aborted(io.signal)
+  // This comes first, because a second Ctrl-C ends the process immediately.
+  if (lendsToken) takeTokenBack()
   if (name === 'start' && io.stdout.isTTY === true)
     io.stderr.write('martillo: informing bidders and stopping; Ctrl-C again to stop immediately\n')
   await demo
   const faults = await running.stop()
-  if (lendsToken) takeTokenBack()
   if (faults.length > 0)
     throw new CliFailure(exitCodes.refused, faults.map((fault) => fault.message).join('; '))
 }
