@@ -13,6 +13,7 @@ import type { AuctionId } from '../../../protocol/ids.ts'
 import { demoSellerId, tourBidder } from '../../../protocol/sales/demo.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { findTraits, hasAuctioneer } from '../../../protocol/sales/sale-kinds.ts'
+import { apiOf } from '../../core/api/index.ts'
 import { donate, getGiving } from '../../core/billing/giving.ts'
 import { type HouseHttp, isEnded, ProblemError } from '../../core/index.ts'
 import { acceptConditions, readDesk } from '../../core/live-sales.ts'
@@ -21,6 +22,7 @@ export const cents = 100
 const prefix = 'demo-'
 
 const names = ['Ana', 'Ben', 'Carla', 'Dmitri', 'Elif', 'Farid', 'Greta', 'Hugo'] as const
+const idOf = (name: string): string => prefix + name.toLowerCase()
 
 export interface Demo {
   /** Returns an HTTP client with a new token for this subject and these roles. */
@@ -41,7 +43,7 @@ export const takePaddle = (bidder: HouseHttp, sale: SaleBody): Promise<{ readonl
     : acceptConditions(bidder, sale.id, sale.conditionsVersion)
 
 /** The simulated bidder who outbids the tour's bidder. */
-export const rivalId = prefix + names[0].toLowerCase()
+export const rivalId = idOf(names[0])
 
 /** Nobody outbids a person this close to a timed lot's close. By default, it is the last minute. */
 export const isClosing = (lot: AuctionView, { everyMs }: Demo): boolean =>
@@ -51,7 +53,7 @@ export const isClosing = (lot: AuctionView, { everyMs }: Demo): boolean =>
 export async function seatBidders({ as }: Demo, sale: SaleBody) {
   const room: { readonly http: HouseHttp; readonly paddle: number }[] = []
   for (const name of names) {
-    const http = await as(prefix + name.toLowerCase(), ['bidder'])
+    const http = await as(idOf(name), ['bidder'])
     await refusable(http.registerBuyer({ name }))
     const { paddle } = await takePaddle(http, sale)
     room.push({ http, paddle })
@@ -59,11 +61,16 @@ export async function seatBidders({ as }: Demo, sale: SaleBody) {
   return room
 }
 
+async function checkInGuests(seller: HouseHttp, { id }: SaleBody): Promise<void> {
+  for (const name of names) await refusable(apiOf(seller).checkIn({ id, body: { bidderId: idOf(name) } }))
+}
+
 /** Bids online until every lot has ended or the demo is stopped. */
 export async function bidInSale(demo: Demo, sale: SaleBody): Promise<void> {
   const { as, everyMs, random, signal } = demo
   const room = await seatBidders(demo, sale)
   const seller = await as(demoSellerId, ['operator', 'seller'])
+  if (findTraits(sale).isFundraiser) await checkInGuests(seller, sale)
   /** The most that anybody here pays for each lot. It is 0 once a person has been outbid on it. */
   const worth = new Map<AuctionId, number>()
   const appeal = findTraits(sale).isFundraiser ? (await getGiving(seller, sale.id)).appeals[0] : undefined
