@@ -16,6 +16,8 @@ import { momentInWords } from '../base/words.ts'
 import { type CurrentSale, isBeingCalled } from './arrangement.ts'
 
 const checkEveryMs = 1_000
+/** Late bids seldom keep a lot open longer than this after its turn. */
+const softCloseMsUsual = 3_600_000
 
 interface RowHeadProps {
   readonly title: string
@@ -65,13 +67,20 @@ export function LotRow({ ids }: { readonly ids: readonly AuctionId[] }): JSX.Ele
 
 export const nameKind = (sale: SaleBody): string => describeKind(sale) ?? t`Timed auction`
 
+/** Whether the sale's closing time has passed, and says nothing about the lots that are left. */
+function hasOutlivedClose(sale: SaleBody, nowMs: number): boolean {
+  const { closesEveryMs = 0, lots, sections } = sale
+  const closingMs = sections === undefined ? lots * closesEveryMs + softCloseMsUsual : 0
+  return (findClosingTime(sale) ?? nowMs) + closingMs < nowMs
+}
+
 /** How far a sale that has begun has come, in a few words. */
 function describeProgress(current: CurrentSale, nowMs: number): string | undefined {
   const { sale, summary } = current
   if (sale.pausedAt !== undefined) return t`Paused`
   if (isBeingCalled(current, nowMs)) return t`Live now`
-  if (hasAuctioneer(sale) && summary.open === 0) {
-    const count = summary.scheduled
+  if ((hasAuctioneer(sale) && summary.open === 0) || hasOutlivedClose(sale, nowMs)) {
+    const count = summary.count - summary.over
     return plural(count, { one: t`1 lot to go`, other: t`${count} lots to go` })
   }
 
