@@ -164,5 +164,5 @@ export const correctionsMax = 20
 /** Addresses of other servers that a server announces, and that a client accepts. */
 export const serverUrlsMax = 16
 
-/** A sale stays current this long after its closing time, while its guests look up the results. */
+/** A finished sale stays current this long after its last date, while its guests look up the results. */
 export const currentAfterCloseMs = 3 * 86_400_000

@@ -296,6 +296,7 @@ describe('the link on the wire', () => {
       subscribersToTell: { tags: ['clocks'], saleId: 'spring' as SaleId, fromMs: 5, untilMs: 7 },
       auctionsOfInterest: { interest: 'clocks', limit: 10 },
       publicTags: { limit: 10 },
+      unfinishedSales: {},
       matchedInterests: { auctionIds: ['a1' as AuctionId] },
       subscribersWithNews: { interests: ['clocks'], channels: ['mail', 'push'], fromMs: 5 },
       readersToCorrect: { saleId: 'spring' as SaleId, cause: 'lot_ended' },

@@ -21,7 +21,7 @@ async function readCurrentSale(http: HouseHttp, sale: SaleBody): Promise<Current
   return { sale, summary, lotIds: numbers.map((number) => lotIdOf(sale.id, number)) }
 }
 
-/** Newest first. Some may have no lot left, because the server alone cannot tell that a live sale has finished. */
+/** Newest first. Some may have no lot left, because a sale stays current for some days after its end. */
 export async function readCurrentSales(http: HouseHttp): Promise<readonly CurrentSale[]> {
   const listed = await readSales(http, salesSearched, 'true')
   return await Promise.all(listed.map((sale) => readCurrentSale(http, sale)))

@@ -34,28 +34,53 @@ async function listCurrent(newest: number): Promise<string[]> {
   return (body['sales'] as SaleBody[]).map(({ title }) => title)
 }
 
-test('HOME1 a sale is current until three days after its last section or lot, and during a pause', async () => {
+async function withdrawLots(saleId: string): Promise<void> {
+  for (const lot of ['1', '2']) await post(`/auctions/${saleId}:${lot}/cancel`, { reason: 'Over' })
+}
+
+test('HOME1 a finished sale is current until three days after its last date', async () => {
   const silent = { mode: 'silent', closesAt: inDays(1) }
   const later = { id: 'later', title: 'Later' }
-  await addSale('Plain', silent)
-  await addSale('Section', { ...silent, sections: [{ ...later, mode: 'silent', closesAt: inDays(8) }] })
-  await addSale('Dinner', { ...silent, sections: [{ ...later, mode: 'live', opensAt: inDays(8) }] })
-  await addSale('In turn', { closesAt: inDays(1), closesEveryMs: dayMs })
-  await post(`/sales/${await addSale('Paused', silent)}/pause`, { reason: 'Snow' })
+  const sales = {
+    Plain: silent,
+    Live: { mode: 'live', opensAt: inDays(1) },
+    Section: { ...silent, sections: [{ ...later, mode: 'silent', closesAt: inDays(8) }] },
+    Dinner: { ...silent, sections: [{ ...later, mode: 'live', opensAt: inDays(8) }] },
+    'In turn': { closesAt: inDays(1), closesEveryMs: dayMs },
+  }
+  for (const [title, terms] of Object.entries(sales)) await withdrawLots(await addSale(title, terms))
 
   clock.advance(4.5 * dayMs)
-  expect(await listCurrent(9)).toEqual(['Paused', 'In turn', 'Dinner', 'Section'])
+  expect(await listCurrent(9)).toEqual(['In turn', 'Dinner', 'Section'])
   clock.advance(7 * dayMs)
-  expect(await listCurrent(9)).toEqual(['Paused'])
+  expect(await listCurrent(9)).toEqual([])
 })
 
-test('HOME1 live sales of past weeks make room for an older sale whose day is still to come', async () => {
+test('HOME1 a sale is current while a lot has not ended, whatever its dates', async () => {
+  const silent = { mode: 'silent', closesAt: inDays(1) }
+  async function addLateLot(title: string): Promise<string> {
+    const id = await addSale(title, silent)
+    await withdrawLots(id)
+    return await post(`/sales/${id}/lots`, { lot: '3', title, openingBid: 1_000, closesAt: inDays(20) })
+  }
+  await addLateLot('Own close')
+  await post(`/auctions/${await addLateLot('Withdrawn')}/cancel`, { reason: 'Over' })
+  await post(`/auctions/${await addSale('Paused lot', silent)}:1/pause`, { reason: 'Disputed' })
+  await post(`/sales/${await addSale('Paused', silent)}/pause`, { reason: 'Snow' })
+  await addSale('Uncalled', { mode: 'live', opensAt: inDays(1) })
+
+  clock.advance(5 * dayMs)
+  expect(await listCurrent(9)).toEqual(['Uncalled', 'Paused', 'Paused lot', 'Own close'])
+})
+
+test('HOME1 finished and abandoned sales make room for an older sale whose day is still to come', async () => {
   await addSale('Annual', { mode: 'live', opensAt: inDays(30) })
   await addSale('Undated', { mode: 'live' })
   await addSale('Weekly', { mode: 'live', opensAt: inDays(1) })
+  await withdrawLots(await addSale('Finished', { mode: 'live', opensAt: inDays(4) }))
   expect(await listCurrent(2)).toEqual(['Weekly', 'Undated'])
 
   clock.advance(5 * dayMs)
   expect(await listCurrent(2)).toEqual(['Weekly', 'Annual'])
-  expect(await listCurrent(3)).toEqual(['Weekly', 'Undated', 'Annual'])
+  expect(await listCurrent(4)).toEqual(['Finished', 'Weekly', 'Undated', 'Annual'])
 })

@@ -1,10 +1,15 @@
 /** The HTTP handler that lists sales. Source: docs/reference/protocol.md, "Sales". */
-import { partition } from 'es-toolkit'
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import { currentAfterCloseMs, pageLimitDefault } from '../../../protocol/limits.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import type { SaleBody, SalesBody } from '../../../protocol/sales/sale-answers.ts'
-import { placeOfSale, reads, type SaleView } from '../../../state-cluster/index.ts'
+import {
+  type Cluster,
+  ClusterError,
+  placeOfSale,
+  reads,
+  type SaleView,
+} from '../../../state-cluster/index.ts'
 import { isStaff } from '../../engine/access/policy.ts'
 import { maySeeSale } from '../../engine/access/sale-access.ts'
 import { type Caller, expireAfter } from '../../engine/dependencies.ts'
@@ -21,20 +26,37 @@ function findLastDate({ lots, madeMs, terms }: SaleView): number {
   return Math.max(...dates) + (lots - 1) * (terms.closesEveryMs ?? 0)
 }
 
-/** Whether a sale's dates are over three days ago. A pause holds its lots beyond them. */
-function isPast(call: Caller, sale: SaleView, nowMs: number): boolean {
-  if (sale.pausedAtMs !== undefined) return false
-
+/** Whether a sale's last date is still to come, or at most three days ago. */
+function isRecent(call: Caller, sale: SaleView, nowMs: number): boolean {
   const leftMs = findLastDate(sale) + currentAfterCloseMs - nowMs
   if (leftMs >= 0) expireAfter(call, leftMs)
-  return leftMs < 0
+  return leftMs >= 0
 }
 
-/** Without a closing time, the terms do not tell whether a sale has finished, so it stays current. */
-const isCurrent = (call: Caller, sale: SaleView, nowMs: number): boolean =>
-  sale.stage !== 'draft' &&
-  sale.lots > 0 &&
-  (sale.terms.closesAtMs === undefined || !isPast(call, sale, nowMs))
+/** Returns a test of whether a sale has a lot that has not ended. Rejects with `ClusterError`. */
+async function readUnfinished(cluster: Cluster): Promise<(sale: SaleView) => boolean> {
+  try {
+    const ids = new Set(await cluster.read(reads.unfinishedSales, {}))
+    return ({ id }) => ids.has(id)
+  } catch (error) {
+    // Fallback for release 0.12.0, whose state nodes lack the read.
+    if (error instanceof ClusterError && error.code === 'unsupported')
+      return ({ terms }) => terms.closesAtMs === undefined
+    throw error
+  }
+}
+
+/**
+ * Returns a function that ranks a sale's claim to a place among the current ones, which is 0 if it is not current.
+ * Dates alone do not tell, because a lot may have its own close, be paused, or wait for an auctioneer.
+ */
+async function readRanks(call: Pick<Call, 'cluster'>, nowMs: number): Promise<(sale: SaleView) => number> {
+  const isUnfinished = await readUnfinished(call.cluster)
+  return (sale) => {
+    if (sale.stage === 'draft' || sale.lots === 0) return 0
+    return (isUnfinished(sale) ? 2 : 0) + (isRecent(call, sale, nowMs) ? 1 : 0)
+  }
+}
 
 /** Lists the sales of all groups, one group after another. The cursor is `GROUP.PLACE`. */
 export async function listSales(call: Call<HttpQueryOf<'sales'>>, nowMs: number): Promise<HttpAnswer> {
@@ -44,8 +66,8 @@ export async function listSales(call: Call<HttpQueryOf<'sales'>>, nowMs: number)
     staffed === undefined
       ? maySeeSale(identity, sale) && !sale.isHidden && !isPractice(sale.id)
       : isStaff(identity, sale)
-  const isWanted = (sale: SaleView): boolean =>
-    (current === undefined || isCurrent(call, sale, nowMs)) && isShown(sale)
+  const rank = current === undefined ? () => 1 : await readRanks(call, nowMs)
+  const isWanted = (sale: SaleView): boolean => rank(sale) > 0 && isShown(sale)
   const describe = (sale: SaleView): SaleBody => ({
     ...saleBody(sale, identity),
     ...(staffed !== undefined && { createdAt: sale.madeMs }),
@@ -53,9 +75,8 @@ export async function listSales(call: Call<HttpQueryOf<'sales'>>, nowMs: number)
 
   if (newest !== undefined) {
     const all = (await readAllSales(cluster)).filter(isWanted).sort((one, other) => one.madeMs - other.madeMs)
-    // Otherwise finished live sales would push out a sale that was created long before its day.
-    const [past, others] = partition(all, (sale) => current !== undefined && isPast(call, sale, nowMs))
-    const kept = new Set([...past, ...others].slice(-newest))
+    // Otherwise finished or abandoned sales would push out one that was created long before its day.
+    const kept = new Set(all.toSorted((one, other) => rank(one) - rank(other)).slice(-newest))
     const sales = all.filter((sale) => kept.has(sale)).reverse()
     return jsonAnswer(200, { sales: sales.map(describe) } satisfies SalesBody)
   }

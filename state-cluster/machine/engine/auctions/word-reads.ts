@@ -1,6 +1,7 @@
-/** The public reads behind the form for interests. Source: docs/internals/spec.md MATCH8. */
-import { count, list, record, text } from '../../../../lib/wire/codec.ts'
+/** The public reads of the index of lots that have not ended. Source: docs/internals/spec.md MATCH8, HOME1. */
+import { count, id, list, record, text } from '../../../../lib/wire/codec.ts'
 import { parseInterest } from '../../../../protocol/auctions/interest-words.ts'
+import type { SaleId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { keys } from '../../core/keys.ts'
 import { type Read, readLimit } from '../../core/read.ts'
@@ -68,4 +69,18 @@ const publicTags: Read<{ readonly limit: number }, readonly CountedTag[]> = {
   },
 }
 
-export const wordReads = { auctionsOfInterest, publicTags }
+/** The sales with a published lot that has not ended, sorted by id. Practice sales are left out. */
+const unfinishedSales: Read<Record<string, never>, readonly SaleId[]> = {
+  code: 875,
+  args: record('unfinished sales', {}),
+  answer: list(id<SaleId>()),
+  scope: () => 'all',
+  dependsOn: () => [keys.listings],
+  run: (sources) =>
+    sources
+      .flatMap(({ state }) => state.auctions.byWord.listShelves())
+      .flatMap(({ saleId }) => saleId ?? [])
+      .sort(),
+}
+
+export const wordReads = { auctionsOfInterest, publicTags, unfinishedSales }
