@@ -223,6 +223,21 @@ it('ORDER9 a repeated `--number` places nothing if its first attempt went to ses
   expect(orders.map(({ number, session }) => `${session}/${number}`)).toEqual(['0/1', '0/2', '18/3'])
 })
 
+it('ORDER9 the repeat of a batch that session 0 refused in part places nothing', async () => {
+  const bookId = await openMarket(house)
+  const token = await house.tokenFor('ann', 'bidder')
+  const file = join(house.dataDir, 'partly.txt')
+  writeFileSync(file, 'sell 1 11\nsell 1 12\n')
+  const first = ['--token', token, '--number', '1']
+  await done('order', 'sell', bookId, '1', '--price', '10', ...first, '--session', '0')
+
+  for (const session of [['--session', '0'], []])
+    expect(await martillo('order', 'batch', bookId, file, ...first, ...session)).toMatchObject({ code: 1 })
+
+  const { orders } = await house.call(token, 'showOwnAccount', { market: bookId.replace(':gold', '') })
+  expect(orders.map(({ number, session }) => `${session}/${number}`)).toEqual(['0/1', '0/2'])
+})
+
 it.for(['sell', 'batch'])(
   "ORDER9 a new `order %s --number` goes to the command line's session, although session 0 has used the number",
   async (verb) => {

@@ -52,8 +52,9 @@ async function findDefaultSession(
   if (!areUsed || (numbers[own] ?? 0) > 0) return own
 
   // A used number places nothing, and the response says whether it went to an order with these terms.
+  // One such order makes a batch a repeat, because its first attempt may have been refused in part.
   const { answers } = await apiOf(http).batchOrders({ body: { bookId, session: 0, requests } })
-  return answers.some((answer) => 'code' in answer && answer.code === 'duplicate_request_differs') ? own : 0
+  return answers.every((answer) => 'code' in answer && answer.code === 'duplicate_request_differs') ? own : 0
 }
 
 /** Reads an account with all its open orders. */

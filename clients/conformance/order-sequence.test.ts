@@ -502,6 +502,78 @@ test.runIf(hasPython)(
   },
 )
 
+/** Each order is turned away, with a pause of more than two timeouts. */
+const delayedTrader = `
+import asyncio, json, sys
+from email.message import Message
+from martillo import http
+from martillo.api import Api
+
+async def main():
+    api = Api(sys.argv[1], sys.argv[2], timeout_s=0.1)
+    attempts, ask = [], http._ask
+
+    def throttle_orders(request, timeout_s):
+        if b"price" not in request.data:
+            return ask(request, 30)
+        attempts.append(request)
+        return 429, b"", 3 * timeout_s, Message()
+
+    http._ask = throttle_orders
+    order = api.place_order({"bookId": sys.argv[3], "side": "sell", "quantity": 1, "number": 1, "price": 1001})
+    cancellation = api.cancel_orders({"marketId": sys.argv[3].split(":")[0], "upTo": 1})
+    error, cancelled = await asyncio.gather(order, cancellation, return_exceptions=True)
+    print(json.dumps([error.code, len(attempts), cancelled]))
+
+asyncio.run(main())
+`
+
+test.runIf(hasPython)('CLIENT80 Python does not send an old order again after 429', { timeout }, async () => {
+  const told = await runPython(delayedTrader, house.server.url, token, await openMarket(house))
+  expect(JSON.parse(told)).toEqual(['not_placed', 1, { count: 0 }])
+})
+
+/** Order 3 gets no response. The network delivers it just before the cancellation. */
+const overtakenTrader = `
+import asyncio, json, sys
+from martillo import http
+from martillo.api import Api
+
+async def main():
+    api = Api(sys.argv[1], sys.argv[2])
+    sell = lambda number: api.place_order(
+        {"bookId": sys.argv[3], "side": "sell", "quantity": 1, "number": number, "price": 1000 + number}
+    )
+    loop, held, has_left, ask = asyncio.get_running_loop(), [], asyncio.Event(), http._ask
+
+    def deliver_late(request, timeout_s):
+        if json.loads(request.data).get("number") == 3:
+            held.append(request)
+            raise TimeoutError()
+        if b"upTo" in request.data:
+            ask(held[0], timeout_s)
+        loop.call_soon_threadsafe(has_left.set)
+        return ask(request, timeout_s)
+
+    http._ask, http.RESEND_BASE_S = deliver_late, 0
+    await asyncio.gather(sell(3), return_exceptions=True)
+    first = asyncio.ensure_future(sell(2))
+    await has_left.wait()
+    await asyncio.gather(first, api.cancel_orders({"marketId": sys.argv[3].split(":")[0], "upTo": 1000}), sell(4))
+
+asyncio.run(main())
+`
+
+test.runIf(hasPython)(
+  "CLIENT27 Python's cancellation covers an order that arrives late",
+  { timeout },
+  async () => {
+    const bookId = await openMarket(house)
+    await runPython(overtakenTrader, house.server.url, token, bookId)
+    expect(await readBook(bookId)).toEqual({ accepted: [1_002, 1_003, 1_004], resting: [1_004] })
+  },
+)
+
 /** The first request is held until the order behind it has ended. */
 const heldTrader = `
 import asyncio, json, sys, threading

@@ -76,7 +76,7 @@ export function narrowCancellations(waiting: Iterable<Call>, usedTo: number | un
   }
 }
 
-const isOrder = (entry: BatchedRequest): boolean => !isCancellation(entry)
+export const isOrder = (entry: BatchedRequest): boolean => !isCancellation(entry)
 
 /** The oldest calls, up to the first whose numbers are not known. */
 function listNumbered(waiting: Iterable<Call>): readonly Call[] {

@@ -243,6 +243,38 @@ it('CLIENT80 on a silent line, an order is not sent again after twice `timeoutMs
   expect(await told).toEqual([placed, 'outcome_unknown', { count: 1 }])
 })
 
+it.each([problem('rate_limited', 429), problem('overloaded', 503)])(
+  'CLIENT80 an order is not sent again after $code once it is twice `timeoutMs` old, and later requests still are',
+  async (busy) => {
+    const { cancelAll, clock, http, next, sell, tell } = open()
+    const old = tell(placeOrder(http, order, async () => undefined))
+    ;(await next()).answer({ numbers: [0] })
+    const first = await next()
+    const setTimer = vi.spyOn(clock, 'setTimer')
+    first.answer(busy, busy.status, { 'retry-after': '2' })
+    await vi.waitUntil(() => setTimer.mock.calls.some(([ms]) => ms === 2_000), { interval: 1 })
+
+    clock.advance(1_900)
+    const later = Promise.all([sell(2), cancelAll()])
+    clock.advance(100)
+    const request = await next()
+    expect(listNumbers(request)).toEqual([2, undefined])
+    request.answer({ answers: [placed, { count: 1 }] })
+    expect([await old, await later]).toEqual(['not_placed', [placed, { count: 1 }]])
+  },
+)
+
+it('CLIENT27 a narrowed cancellation still covers an order that the network may deliver late', async () => {
+  const { cancelAll, http, next, sell } = open()
+  const lost = sell(10)
+  ;(await next()).lose()
+  await lost
+
+  void Promise.all([placeOrder(http, order), cancelAll(), placeOrder(http, order)])
+  ;(await next()).answer({ numbers: [7] })
+  expect((await next()).body.requests).toMatchObject([{ number: 8 }, { upTo: 10 }])
+})
+
 it('CLIENT27 an order whose retry is turned away is not reported as refused', async () => {
   const { http, next, sell, tell } = open()
   const expired = problem('token_invalid', 401)

@@ -5,8 +5,8 @@
  *   waiting ──all that one batch can hold──▶ one request ──response──▶ the next request
  *      └── an order, after `timeoutMs` or behind a request without a response ──▶ not_placed
  *
- * Invariant: a request is sent only together with all earlier ones that have not ended, or after them. An order in
- * doubt is not sent again once it is twice `timeoutMs` old, unless its caller asks for that.
+ * Invariant: a request is sent only together with all earlier ones that have not ended, or after them. An order is not
+ * sent once it is twice `timeoutMs` old, unless it is in doubt and its caller asks for that.
  * Source: docs/internals/spec.md CLIENT26, CLIENT27, CLIENT80.
  */
 import type { AccountBody, BatchBody } from '../../../protocol/exchange/exchange-answers.ts'
@@ -16,7 +16,7 @@ import { ClientError, ProblemError } from '../errors.ts'
 import type { SendOptions } from '../http/http-requester.ts'
 import type { Clock } from '../ports.ts'
 import type { OrderRequest } from '../session-types.ts'
-import { findUsedTo, narrowCancellations } from './covering-cancellations.ts'
+import { findUsedTo, isOrder, narrowCancellations } from './covering-cancellations.ts'
 import { buildBody, explainMissingBook, mergeBodies, pickResult } from './merged-posts.ts'
 import {
   countMergeable,
@@ -98,6 +98,8 @@ const isTooMuch = (error: unknown): boolean =>
 export class PostQueues {
   readonly #options: PostQueuesOptions
   readonly #queues = new Map<string, Queue>()
+  /** Each session's highest number in an attempt without a response. The network can still deliver that order. */
+  readonly #doubtedTo = new Map<string, number>()
 
   constructor(options: PostQueuesOptions) {
     this.#options = options
@@ -147,13 +149,13 @@ export class PostQueues {
         continue
       }
 
-      const calls = takeTurn(queue, last)
+      const calls = takeTurn(queue, last, this.#doubtedTo.get(key))
       const usedTo = await this.#send(queue, calls)
       last = usedTo === undefined ? undefined : { usedTo, isPossiblyStale: false }
 
       for (const call of calls.filter((one) => queue.calls.has(one))) {
         call.isInFlight = false
-        if (call.isOverdue && call.options.onSilence === undefined) dropOrder(call, 'its time ran out')
+        if (hasRunOut(call)) dropOrder(call, 'its time ran out')
       }
     }
     this.#queues.delete(key)
@@ -186,6 +188,8 @@ export class PostQueues {
         return undefined
       }
       if (error instanceof ClientError) {
+        // Every attempt was turned away, so only the overdue orders end.
+        if (error.code === 'not_placed') return undefined
         for (const call of queue.calls) dropOrder(call, 'an earlier request got no response')
         // After `stopIfTooOld`, the orders end as overdue, and the cancellations are still tried.
         if (error.code !== 'outcome_unknown') await Promise.all(calls.map((call) => awaitRetry(call, error)))
@@ -208,6 +212,7 @@ export class PostQueues {
   async #post(calls: readonly Call[]): Promise<readonly unknown[]> {
     const { clock, post, timeoutMs } = this.#options
     const [{ key, options, path, request }] = calls as [Call]
+    const session = findTradingSession(request)
     const nowMs = clock.monotonicMs()
     const isResent = (): boolean => calls.some(({ doubtedMs }) => doubtedMs !== undefined)
     const firstMs = Math.min(...calls.map(({ doubtedMs = nowMs }) => doubtedMs))
@@ -215,15 +220,17 @@ export class PostQueues {
     const shared: SendOptions = {
       ...options,
       headers: { ...options.headers, ...age },
-      onDoubt() {
+      onDoubt: () => {
         for (const call of calls) {
           call.doubtedMs ??= nowMs
+          this.#doubtedTo.set(session, findHighest(call.request, this.#doubtedTo.get(session)))
           call.options.onDoubt?.()
         }
         stopIfTooOld(calls, clock.monotonicMs() - 2 * timeoutMs)
       },
-      onRetry() {
-        for (const call of calls) call.isRetry = true
+      onAttempt(isRetry) {
+        stopIfTooOld(calls, clock.monotonicMs() - 2 * timeoutMs)
+        for (const call of calls) call.isRetry ||= isRetry
       },
     }
     if (calls.length === 1) return [await post(path, buildBody(request), key, shared)]
@@ -248,11 +255,17 @@ function dropOrder({ doubtedMs, isInFlight, request, settle }: Call, why: string
   )
 }
 
-/** Ends a request's retries if they could place an order from before `oldestMs`, whose reason may have passed. */
+/** Whether a call is overdue. One in doubt is not, if its caller has asked for further attempts. */
+const hasRunOut = ({ doubtedMs, isOverdue, options }: Call): boolean =>
+  isOverdue && (doubtedMs === undefined || options.onSilence === undefined)
+
+/** Ends a request's attempts if they could place an order from before `oldestMs`, whose reason may have passed. */
 function stopIfTooOld(calls: readonly Call[], oldestMs: number): void {
-  const isTooOld = ({ calledMs, isOverdue, options, request }: Call): boolean =>
-    isOverdue && calledMs <= oldestMs && options.onSilence === undefined && placesOrders(request)
-  if (calls.some(isTooOld)) throw new ClientError('outcome_unknown', 'an order is too old to be sent again')
+  if (!calls.some((call) => hasRunOut(call) && call.calledMs <= oldestMs && placesOrders(call.request)))
+    return
+
+  const isInDoubt = calls.some(({ doubtedMs }) => doubtedMs !== undefined)
+  throw new ClientError(isInDoubt ? 'outcome_unknown' : 'not_placed', 'an order is too old')
 }
 
 /** A retry that is turned away for its token or its rate says nothing about an earlier attempt. */
@@ -285,19 +298,22 @@ function listOldest({ batchMax, calls }: Queue): readonly Call[] {
   return oldest
 }
 
+/** The highest number that a request's orders use, or `least` if that is higher. */
+function findHighest(request: OrderRequest, least = 0): number {
+  const numbers = listEntries(request).filter(isOrder).map(findReach)
+  return Math.max(least, ...numbers.filter(Number.isSafeInteger))
+}
+
 /** Chooses the calls of the next request. With `last`, it numbers the orders that need it, and narrows the cancellations. */
-function takeTurn(queue: Queue, last: LastNumber | undefined): readonly Call[] {
+function takeTurn(queue: Queue, last: LastNumber | undefined, doubtedTo = 0): readonly Call[] {
   const oldest = listOldest(queue)
   let highest = last?.usedTo ?? 0
   const drafts = oldest.map(({ needsNumber, request }) => {
     const numbered = needsNumber ? { ...request, number: highest + 1 } : request
-    const orders = listEntries(numbered).filter(
-      ({ type }) => type !== 'cancel_order' && type !== 'cancel_orders',
-    )
-    highest = Math.max(highest, ...orders.map(findReach).filter(Number.isSafeInteger))
+    highest = findHighest(numbered, highest)
     return { request: numbered }
   })
-  if (!last?.isPossiblyStale) narrowCancellations(drafts, last?.usedTo)
+  if (last && !last.isPossiblyStale) narrowCancellations(drafts, Math.max(last.usedTo, doubtedTo))
 
   const requests = drafts.map(({ request }) => request)
   const calls = oldest.slice(0, countMergeable(requests, queue.batchMax, bodyBytesMax))

@@ -107,8 +107,8 @@ export interface SendOptions {
   readonly isAnonymous?: true
   /** Called when an attempt at a write may have taken effect without its response, so that a retry can find its own work. It stops the retries by throwing. */
   readonly onDoubt?: () => void
-  /** Called when a write is going to be sent again after status 429 or 503. */
-  readonly onRetry?: () => void
+  /** Called just before each attempt at a write, which it stops by throwing. A retry carries `Idempotency-Age`. */
+  readonly onAttempt?: (isRetry: boolean) => void
 }
 
 interface Content extends SendOptions {
@@ -265,6 +265,7 @@ export class HttpRequester extends Opaque {
     const sentMs = clock.monotonicMs()
 
     for (let request = first; ; request = this.#withAge(first, sentMs)) {
+      write?.onAttempt?.(request !== first)
       const base = this.#base
       let cause: unknown
       const received = await this.#ask(path, request, sentMs, write?.onDoubt).catch((error: unknown) => {
@@ -295,7 +296,6 @@ export class HttpRequester extends Opaque {
 
       if (!asksForRetry(received, write) || repeatsMax <= 0) throw failureOf(received)
       repeatsMax -= 1
-      write?.onRetry?.()
       await this.#pause(headers.get('retry-after'))
     }
   }

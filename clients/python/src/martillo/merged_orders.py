@@ -98,7 +98,12 @@ def find_used_to(sent: list[Body], answers: list[Body], *, may_repeat_refusals: 
 
     if not any(is_new(answer) for entry, answer in zip(sent, answers) if not _is_cancellation(entry)):
         return None
-    return int(max(entry["number"] for entry in sent if not _is_cancellation(entry)))
+    return find_highest(sent)
+
+
+def find_highest(entries: list[Body]) -> int:
+    """The highest number that the orders among the entries use, or 0."""
+    return int(max((entry["number"] for entry in entries if not _is_cancellation(entry)), default=0))
 
 
 def narrow_cancellations(waiting: list[Body], used_to: int) -> None:

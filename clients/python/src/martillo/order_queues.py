@@ -2,7 +2,7 @@
 
 Concurrent requests would overtake each other, and a higher order number uses up a lower one. So one request is in
 flight, and those that wait leave together in the next. An order that waits too long, or behind a request that gets no
-response, is not placed. One in doubt is not sent again once it is twice `timeout_s` old.
+response, is not placed. None is sent again once it is twice `timeout_s` old.
 Source: docs/internals/spec.md CLIENT27, CLIENT80.
 """
 
@@ -21,6 +21,7 @@ from .merged_orders import (
     Body,
     build_body,
     count_mergeable,
+    find_highest,
     find_trading_session,
     find_used_to,
     list_entries,
@@ -87,15 +88,19 @@ class Turn:
         """Call when an attempt may have taken effect without its response. Raises if a retry could place an old order."""
         for call in self._calls:
             call.doubted_ms = call.doubted_ms or self._began_ms
+        self._stop_if_too_old()
 
+    def note_retry(self) -> None:
+        """Call just before each retry. Raises if it could place an old order."""
+        self._stop_if_too_old()
+        for call in self._calls:
+            call.is_retry = True
+
+    def _stop_if_too_old(self) -> None:
         # A call whose caller has given up has no timer that would make it overdue.
         ending = (call for call in self._calls if call.is_overdue or call.result.done())
         if any(call.too_old_ms <= monotonic_ms() and places_orders(call.path, call.body) for call in ending):
             raise _TooOld
-
-    def note_retry(self) -> None:
-        for call in self._calls:
-            call.is_retry = True
 
 
 Post = Callable[[str, Body, dict[str, str], Turn], Awaitable[Any]]
@@ -106,6 +111,8 @@ class OrderQueues:
         self._post = post
         self._timeout_s = timeout_s
         self._queues: dict[tuple[object, ...], _Queue] = {}
+        # Each session's highest number in an attempt without a response. The network can still deliver that order.
+        self._doubted_to: dict[tuple[str, str], int] = {}
 
     async def add(self, path: str, body: Body, headers: dict[str, str], *, may_merge: bool) -> Any:
         """Returns the request's own response. Cancelling the caller does not stop a request that is in flight."""
@@ -142,6 +149,7 @@ class OrderQueues:
 
     async def _send(self, queue: _Queue, calls: list[_Call]) -> None:
         """Ends each call, or leaves it at the head of the queue for another attempt."""
+        session = find_trading_session(calls[0].body)
         is_refused_whole = False
         try:
             results = await self._post_together(calls)
@@ -150,13 +158,17 @@ class OrderQueues:
             if len(calls) > 1 and _is_too_much(error):
                 queue.entries_max = (sum(len(call.entries) for call in calls) + 1) // 2
                 return
-            if isinstance(error, (ClientError, _TooOld)):
+            is_in_doubt = any(call.doubted_ms is not None for call in calls)
+            if isinstance(error, ClientError) or (isinstance(error, _TooOld) and is_in_doubt):
                 for call in queue.calls:
                     _drop_order(call, "an earlier request got no response")
             if isinstance(error, _TooOld):
                 return
             is_refused_whole = len(calls) > 1
             results = [_explain(error, call) for call in calls]
+        finally:
+            if doubted := [entry for call in calls if call.doubted_ms is not None for entry in call.entries]:
+                self._doubted_to[session] = max(self._doubted_to.get(session, 0), find_highest(doubted))
 
         for call, result in zip(calls, results):
             _settle(call, result)
@@ -165,7 +177,7 @@ class OrderQueues:
         is_resent = any(call.doubted_ms is not None or call.is_retry for call in calls)
         used_to = find_used_to(sent, _list_answers(results), may_repeat_refusals=is_resent or is_refused_whole)
         if used_to is not None:
-            _narrow_waiting(queue, used_to)
+            _narrow_waiting(queue, max(used_to, self._doubted_to.get(session, 0)))
 
     async def _post_together(self, calls: list[_Call]) -> list[Any]:
         """Returns each call's response or error. Raises if the request has failed as a whole."""
