@@ -450,6 +450,33 @@ test("SHARE1 SHARE2 SHARE3 NOTICE9 an independent seller's announcements reach t
   expect(told).toEqual(expect.arrayContaining([ada.email, unasked.email]))
 }, 60_000)
 
+test("SHARE2 SHARE3 a seller's guest gets the receipt for a payment that an operator records, and not for the seller's", async () => {
+  await send('POST /marketplace/fee', { fee: null })
+  const seller = await house.tokenFor('shop:sal', 'seller')
+  const vouch = (vouched: boolean) =>
+    send('POST /marketplace/sellers', { subject: 'shop:sal', name: 'Sal', vouched })
+  await vouch(true)
+  const { id: saleId } = await send('POST /sales', { title: 'Lamps', mode: 'live' }, seller)
+  const lot = await send(`POST /sales/${saleId}/lots`, { lot: '1', title: 'Lamp', openingBid: 100 }, seller)
+  const email = 'gus@example.org'
+  const gus = await send('POST /people', { name: 'Gus', email, saleId }, seller)
+  await send(`POST /auctions/${lot['id']}/open`, {}, seller)
+  await send(`POST /auctions/${lot['id']}/floor-bid`, { paddle: gus['paddle'], amount: 5_000 }, seller)
+  await send(`POST /auctions/${lot['id']}/hammer`, {}, seller)
+  await vouch(false)
+  const [invoice] = (await send(`POST /sales/${saleId}/invoices`, { send: false }))['invoices']
+  await untilDrained()
+
+  async function pay(amount: number, token: string): Promise<string[]> {
+    const sentBefore = smtp.messages.length
+    await send(`POST /invoices/${invoice.id}/payments`, { amount, method: 'cash' }, token)
+    await untilDrained()
+    return smtp.messages.slice(sentBefore).map(({ to }) => to)
+  }
+  expect(await pay(1_000, seller)).toEqual([])
+  expect(await pay(2_000, house.operatorToken)).toEqual([email])
+}, 60_000)
+
 test("SHARE1 a seller who has not listed since the fee was set gets the house's subject, and an operator keeps their own", async () => {
   await send('POST /marketplace/fee', { fee: null })
   const tokens = [await house.plainTokenFor('shop:eve', 'seller'), await house.tokenFor('boss', 'operator')]

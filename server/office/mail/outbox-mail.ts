@@ -33,7 +33,7 @@ import type { MailLinks } from './mail-links.ts'
 import { noteDecision } from './message-records.ts'
 import { readNewClose } from './new-close.ts'
 import { mayLeaveSale } from './practice-mail.ts'
-import { findIndependentSeller, hasChosenSeller } from './seller-notices.ts'
+import { findIndependentSeller, hasChosenSeller, isOperatorsMail } from './seller-notices.ts'
 import { prepareWarningMail } from './warning-mail.ts'
 
 const biddersPerRead = 256
@@ -177,12 +177,14 @@ async function* prepareNotices(
 async function planNotices(
   { cluster }: OutboxContext,
   mailLinks: MailLinks,
-  { atMs, auctionId: about, isByOperator, seq }: OutboxEntry,
+  entry: OutboxEntry,
   kind: MailKind,
   facts: OutboxFacts,
 ): Promise<(recipient: SubjectId) => MailNotice> {
+  const { atMs, auctionId: about, seq } = entry
   const newClose = kind === 'SALE_RESCHEDULED' ? await readNewClose(cluster, about) : undefined
   const seller = await findIndependentSeller(cluster, facts, about)
+  const isByOperator = seller !== undefined && (await isOperatorsMail(cluster, entry, seller))
   return (recipient) => ({
     kind,
     recipient,
@@ -192,7 +194,7 @@ async function planNotices(
     ...(seq !== undefined && { seq }),
     ...(newClose && { newClose }),
     ...(seller && { seller }),
-    ...(seller && isByOperator && { isByOperator }),
+    ...(isByOperator && { isByOperator }),
   })
 }
 

@@ -4,14 +4,14 @@ import type { GroupId, SaleId } from '../../../protocol/ids.ts'
 import type { NoticeSeller } from '../../../protocol/office/mail.ts'
 import { type MailKind, messageRules } from '../../../protocol/office/mail-kinds.ts'
 import { isUnvouched } from '../../../protocol/sales/seller-standing.ts'
-import { type Cluster, type PersonView, reads } from '../../../state-cluster/index.ts'
+import { type Cluster, type OutboxEntry, type PersonView, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../engine/access/features.ts'
 import { findHomeId } from '../../engine/auth/link-scope.ts'
 import { isOutside } from '../../engine/auth/outside.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
 import type { OutboxFacts } from '../../engine/jobs/outbox-facts.ts'
-import { readListing, readStanding } from '../directory/seller-standings.ts'
+import { readListing, readSellerFacts, readStanding } from '../directory/seller-standings.ts'
 
 type FindSeller = (homeId: string) => Promise<NoticeSeller | undefined>
 
@@ -53,6 +53,24 @@ export async function markOperatorsMail(
   return isOperator && (await isFeatureOn(call.cluster, 'recorded_messages', groupId))
     ? { isByOperator: true }
     : {}
+}
+
+/**
+ * Whether an operator caused an entry about this seller's sale. A receipt follows from many commands, which carry no mark, but
+ * the book says who recorded its payment. Rejects with `ClusterError`.
+ */
+export async function isOperatorsMail(
+  cluster: Cluster,
+  { auctionId: bookId, isByOperator, kind, recipient, seq }: OutboxEntry,
+  seller: NoticeSeller,
+): Promise<boolean> {
+  if (kind !== 'RECEIPT') return isByOperator === true
+  if (bookId === undefined || recipient === undefined || seq === undefined) return false
+
+  const recordedBy = (await cluster.read(reads.letterCause, { bookId, seq, recipient }))?.tender?.recordedBy
+  // The seller may once have been an operator.
+  if (recordedBy === undefined || recordedBy === seller.id) return false
+  return (await readSellerFacts(cluster, [])).isOperator(recordedBy)
 }
 
 /** Whether a notice about an independent seller's sale may go to this person. Rejects with `ClusterError`. */

@@ -156,6 +156,8 @@ const letterCause = readOfGroup({
           paidBy: added(id<SubjectId>()),
           isFailedRefund: added(mark),
           method: added(settlementMethod),
+          /** Absent if the server recorded it by itself. */
+          recordedBy: added(id<SubjectId>()),
         }),
       ),
       wins: optional(
@@ -196,6 +198,7 @@ const letterCause = readOfGroup({
       ...(isDispute && { isDispute }),
       ...(isFailedRefund && { isFailedRefund }),
       method: event.method,
+      ...(event.by && { recordedBy: event.by }),
       billedId: event.payerId,
       ...viewPaidBy(book, event),
       amount: parts.reduce((sum, { amount }) => addCapped(sum, amount), 0),
