@@ -94,12 +94,15 @@ function lotsText(views: readonly AuctionView[]): string {
       view.id,
       standingText(view),
       priceText(view),
-      bidText(view.you?.maxBid, asBidOn(view)),
+      bidText(findHighestBid(view), asBidOn(view)),
       statusText(view, nowMs),
       title(view),
     ]),
   )
 }
+
+const findHighestBid = ({ you }: AuctionView): number | undefined =>
+  you?.writtenBid === undefined ? you?.maxBid : Math.max(you.writtenBid, you.maxBid ?? 0)
 
 const bidText = (bid: number | null | undefined, lot: PricedLot): string =>
   bid == null ? '-' : formatBid(bid, lot)
@@ -118,8 +121,9 @@ function standingText(view: AuctionView): string {
   const { outcome, result, you } = view
   if (result?.cancelledTotal !== undefined) return 'cancelled'
   if (outcome !== undefined) return outcome.type === 'outbid' ? 'lost' : outcome.type
-  // While bids are sealed nobody leads.
-  return you === undefined || you.status === 'none' ? 'sealed' : describeStanding(you.status, view)
+  if (you !== undefined && you.status !== 'none') return describeStanding(you.status, view)
+  // Nobody leads while bids wait for the opening, or are sealed.
+  return view.status === 'scheduled' ? 'waiting' : 'sealed'
 }
 
 /** `latestFirst` is every win. `after` is the id of one, or a cursor of the account's stream, as `--json` prints it. */

@@ -53,6 +53,11 @@ export const standing = z.strictObject({
     .literal(true)
     .exactOptional()
     .describe("When the lot was called, the bidder's spending limit cut their maximum to `maxBid`"),
+  writtenBid: unitPrice
+    .exactOptional()
+    .describe(
+      "A written or cover bid that staff entered for the bidder, until the lot opens. Only in the bidder's own list, board and export",
+    ),
   corrected: z
     .strictObject({
       version: count

@@ -39,7 +39,7 @@ interface LineProps {
   readonly price: UnitPrice | null
   /** The price of the reader's purchase, which is shown instead. */
   readonly total?: Total | undefined
-  readonly note?: string | false
+  readonly note?: string
   readonly time?: JSX.Element
   /** The reader has no bid on the lot. */
   readonly isOnlyWatched?: boolean
@@ -89,6 +89,22 @@ const takesTap = (lot: AuctionView): boolean =>
 const invitesBid = (lot: AuctionView): boolean =>
   takesTap(lot) && (lot.you?.status === 'outbid' || isOnlyWatched(lot))
 
+/** A lot's watch does not know of a written bid. Only the list of the reader's bids does. */
+function addWrittenBid(lot: AuctionView, listed: AuctionView): AuctionView {
+  const writtenBid = listed.you?.writtenBid
+  if (writtenBid === undefined || lot.status !== 'scheduled') return lot
+  return { ...lot, you: { status: 'none', ...lot.you, writtenBid } }
+}
+
+function describeBids(lot: AuctionView): string {
+  const { maxBid, writtenBid } = lot.you ?? {}
+  const notes = [
+    maxBid !== undefined && t`Your bid: ${bidMoney(maxBid, lot)}`,
+    writtenBid !== undefined && t`Left with our staff: ${bidMoney(writtenBid, lot)}`,
+  ]
+  return notes.filter(Boolean).join(' · ')
+}
+
 function RunningLine({
   own,
   mayBeStale,
@@ -99,18 +115,17 @@ function RunningLine({
   const { auction: watched, isStale } = useWatchedLot(own.id, own)
   const isOutdated = isStale || mayBeStale
   // The standing and the price come from one view, so they never contradict each other.
-  const auction = watched !== undefined && watched.seq >= own.seq ? watched : own
+  const latest = watched !== undefined && watched.seq >= own.seq ? watched : own
+  const auction = addWrittenBid(latest, own)
   const standing = markView(auction)
   const mark = isOutdated ? outdateMark(standing) : standing
-  const { maxBid } = auction.you ?? {}
-  const note = maxBid !== undefined && t`Your bid: ${bidMoney(maxBid, auction)}`
   return (
     <Line
       auction={auction}
       mark={mark}
       price={isOnlyWatched(auction) ? headline(auction, false).amount : auction.price}
       isOnlyWatched={isOnlyWatched(auction)}
-      note={note}
+      note={describeBids(auction)}
       time={isOutdated ? <span>{t`Out of date`}</span> : <LotTime lot={auction} />}
     >
       {takesTap(auction) && (

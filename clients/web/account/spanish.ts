@@ -1,5 +1,6 @@
 /** The Spanish texts of registration, sign-in and the account page. */
 export const spanish: Readonly<Record<string, string>> = {
+  'Left with our staff: {0}': 'Encargada a nuestro personal: {0}',
   'Bids and bills': 'Pujas y cuentas',
   'A new code was requested.': 'Has pedido un código nuevo.',
   'Sign in on this device? The link works only once.':

@@ -28,10 +28,10 @@ const noMark: OwnMark = { status: 'none' }
 /** The marks of a list, by auction. */
 export type OwnMarks = ReadonlyMap<AuctionId, OwnMark>
 
-/** Returns the mark for the standing that the server reported. A sealed or absentee bid has no standing yet. */
+/** Returns the mark for the standing that the server reported. A sealed, absentee or written bid has no standing yet. */
 export function markOf({ you }: AuctionView): OwnMark {
   if (you === undefined) return noMark
-  return you.status === 'none' && (you.maxBid ?? you.commitment ?? you.bids) !== undefined
+  return you.status === 'none' && (you.maxBid ?? you.commitment ?? you.bids ?? you.writtenBid) !== undefined
     ? { status: 'bid' }
     : you
 }

@@ -13,10 +13,10 @@ import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import { pageBytesMax } from '../../../protocol/limits.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
-import { type AuctionView, reads, type Standing } from '../../../state-cluster/engine.ts'
+import { type AuctionView, reads } from '../../../state-cluster/engine.ts'
 import { findSale } from '../access/sale-access.ts'
 import { listOwnIds, subjectOf } from '../auth/caller.ts'
-import { wireView } from '../frames/frames.ts'
+import { type OwnStanding, wireView } from '../frames/frames.ts'
 import { jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { identityOf, invalid } from '../http/call-parts.ts'
 import type { Call } from '../http/route.ts'
@@ -41,7 +41,7 @@ interface Part {
 
 /** The result of one read from the cluster. */
 interface Found {
-  readonly auctions: readonly (readonly [AuctionView, Standing?])[]
+  readonly auctions: readonly (readonly [AuctionView, OwnStanding?])[]
   readonly next?: string
   /** How many auctions were read, if a filter dropped some. */
   readonly scanned?: number
@@ -138,7 +138,10 @@ export async function listOwnBids(call: Call<HttpQueryOf<'ownBids'>>): Promise<H
   const bidderId = subjectOf(identityOf(call))
   const page = await pageOf(call.query, async (one) => {
     const { auctions, ...rest } = await call.cluster.read(reads.ownBids, { ...one, bidderId })
-    return { ...rest, auctions: auctions.map(({ auction, you }) => [brief(auction), you]) }
+    return {
+      ...rest,
+      auctions: auctions.map(({ auction, writtenBid, you }) => [brief(auction), { ...you, writtenBid }]),
+    }
   })
   return jsonAnswer(200, page)
 }

@@ -3,17 +3,17 @@ import type { BoardStanding } from '../../../protocol/auctions/board.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { boardLotsMax } from '../../../protocol/limits.ts'
 import { writeJson } from '../../../protocol/socket/json.ts'
-import { type AuctionView, reads, type Standing } from '../../../state-cluster/engine.ts'
+import { type AuctionView, reads } from '../../../state-cluster/engine.ts'
 import type { Identity } from '../auth/auth.ts'
 import { subjectOf } from '../auth/caller.ts'
 import { reaches } from '../auth/link-scope.ts'
-import { wireOwnPart } from '../frames/frames.ts'
+import { type OwnStanding, wireOwnPart } from '../frames/frames.ts'
 import type { Reader } from './lot-cache.ts'
 
 /** Null if the bidder has more running bids than a board holds. */
 export type OwnLots = ReadonlyMap<AuctionId, BoardStanding> | null
 
-const buildStanding = (view: AuctionView, you: Standing): BoardStanding => ({
+const buildStanding = (view: AuctionView, you: OwnStanding): BoardStanding => ({
   id: view.id,
   seq: view.seq,
   ...wireOwnPart(view, you),
@@ -27,7 +27,12 @@ export async function readOwnLots(reader: Reader, bidder: Identity): Promise<Own
   if (next !== undefined) return null
 
   const reached = auctions.filter(({ auction }) => reaches(bidder, auction.id))
-  return new Map(reached.map(({ auction, you }) => [auction.id, buildStanding(auction, you)]))
+  return new Map(
+    reached.map(({ auction, writtenBid, you }) => [
+      auction.id,
+      buildStanding(auction, { ...you, writtenBid }),
+    ]),
+  )
 }
 
 /** Whether the list of running bids shows that the bidder has no bid on a lot. It leaves out results and bids that wait. */

@@ -5,7 +5,6 @@
  * follows `next` gets each event exactly once. Source: docs/internals/spec.md AUDIT1.
  */
 import { iteratePages } from '../../../lib/runtime/read-pages.ts'
-import { isAbsenteeBid } from '../../../protocol/auctions/advance-bids.ts'
 import type { AuctionId, GroupId, SubjectId } from '../../../protocol/ids.ts'
 import type { AuditBody } from '../../../protocol/ledger/answers.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
@@ -89,11 +88,9 @@ export async function ledBy(reader: Reader, bidderId: SubjectId): Promise<Relate
     reader.read(reads.ownBids, { bidderId, limit: 50, ...(after !== undefined && { after }) }),
   )
   for await (const page of pages) {
-    // An auction with sealed bids has no high bidder, and must not be listed, because that would reveal the
-    // bid (SEALED2). An absentee bid is as secret.
+    // A sealed, absentee or written bid gives no standing yet, and listing its auction would reveal it (SEALED2).
     for (const { auction, you } of page.auctions)
-      if (auction.highBidder !== undefined && !isAbsenteeBid(auction, you))
-        related.push({ id: auction.id, bidder: bidderId })
+      if (you.status !== 'none') related.push({ id: auction.id, bidder: bidderId })
   }
   return related
 }

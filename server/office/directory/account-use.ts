@@ -6,7 +6,6 @@
 
 import { uniqBy } from 'es-toolkit'
 import { iteratePages } from '../../../lib/runtime/read-pages.ts'
-import { isAbsenteeBid } from '../../../protocol/auctions/advance-bids.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
@@ -245,8 +244,8 @@ export const isRegisteredId = (id: SubjectId): boolean =>
   /^[a-z2-7]{20}$/.test(id) || findRehearsalOf(id) !== undefined
 
 /**
- * The auctions that are not over and on which the person has bid, each with their standing. Absentee bids are left out, so
- * that no response to staff depends on one.
+ * The auctions that are not over and on which the person has bid, each with their standing. Absentee and written bids are left
+ * out, so that no response to staff depends on one.
  */
 export async function* readOwnBids(
   cluster: Cluster,
@@ -256,7 +255,7 @@ export async function* readOwnBids(
     cluster.read(reads.ownBids, { bidderId, limit: 100, ...(after !== undefined && { after }) }),
   )
   for await (const page of pages)
-    yield* page.auctions.filter(({ auction, you }) => !isAbsenteeBid(auction, you))
+    yield* page.auctions.filter(({ auction, you }) => auction.status !== 'scheduled' || you.status !== 'none')
 }
 
 /** The ids of those auctions. */

@@ -72,6 +72,7 @@ _AuctionView_you = TypedDict("_AuctionView_you", {
     "rankAt": "NotRequired[int]",
     "hasLowered": "NotRequired[Literal[True]]",
     "capped": "NotRequired[Literal[True]]",
+    "writtenBid": "NotRequired[int]",
     "corrected": "NotRequired[_AuctionView_you_corrected]",
 })
 
@@ -4138,6 +4139,7 @@ _BuyerExportBody_bids = TypedDict("_BuyerExportBody_bids", {
     "rankAt": "NotRequired[int]",
     "hasLowered": "NotRequired[Literal[True]]",
     "capped": "NotRequired[Literal[True]]",
+    "writtenBid": "NotRequired[int]",
     "corrected": "NotRequired[_AuctionView_you_corrected]",
     "auctionId": "str",
     "title": "str",

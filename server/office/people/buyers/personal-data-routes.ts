@@ -170,9 +170,9 @@ async function readBids(
   const entries: BuyerExportBody['bids'][number][] = []
   for (let pages = 0, from = {}; pages < pagesPerList; pages++) {
     const { auctions, next } = await cluster.read(reads.ownBids, { bidderId, limit: entriesPerPage, ...from })
-    for (const { auction, you } of auctions) {
+    for (const { auction, writtenBid, you } of auctions) {
       const lot = { auctionId: auction.id, title: auction.title, currency: auction.currency }
-      if (isOwn) entries.push({ ...lot, ...wireStanding(you) })
+      if (isOwn) entries.push({ ...lot, ...wireStanding({ ...you, writtenBid }) })
       else if (auction.status === 'sold' || auction.status === 'passed')
         entries.push({ ...lot, status: you.status })
     }

@@ -18,7 +18,7 @@ import { keyOfPage, ordinalsPerPage, pageOf } from './by-ordinal.ts'
 import type { Catalogued } from './catalogue.ts'
 import type { AuctionStatus } from './events.ts'
 import { hasBid } from './last-bid.ts'
-import { findOwnRow } from './sales/party.ts'
+import { findOwnRow, findWrittenRow } from './sales/party.ts'
 import type { AuctionPage, AuctionQuery, OwnPage, OwnQuery } from './view.ts'
 import { viewOf } from './views.ts'
 import { standingAt } from './visibility.ts'
@@ -113,6 +113,10 @@ export function ownPage(state: DomainState, { after: cursor = '0', bidderId, lim
     const bidder = auction && findOwnRow(state, auction, bidderId)
     if (auction === undefined || bidder === undefined) return []
     const you = standingAt(state, bidder)
+    const written = findWrittenRow(state, auction, bidderId)?.onLot?.written
+    if (auction.status === 'scheduled' && written?.amount !== undefined)
+      return [{ auction: viewOf(state, auction), you, writtenBid: written.amount }]
+
     // A voided bid is listed only when there is a correction to report.
     const isListed = hasBid(bidder) || isAbsenteeBid(auction, you) || you.corrected !== undefined
     return isListed ? [{ auction: viewOf(state, auction), you }] : []

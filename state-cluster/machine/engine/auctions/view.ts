@@ -135,8 +135,8 @@ export const ownQueryCodec = record('query of own bids', {
 export type OwnQuery = ValueOf<typeof ownQueryCodec>
 
 export const ownPageCodec = message('page of own bids', {
-  /** Each auction comes with the bidder's standing, which only that bidder may see. */
-  auctions: list(message('own bid', { auction: auctionViewCodec, you: standing })),
+  /** Each auction comes with the bidder's standing and waiting written bid, which no other bidder may see. */
+  auctions: list(message('own bid', { auction: auctionViewCodec, you: standing, writtenBid: added(count) })),
   next: optional(text()),
 })
 export type OwnPage = ValueOf<typeof ownPageCodec>
