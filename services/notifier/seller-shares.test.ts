@@ -104,3 +104,25 @@ test('SHARE3 only 2,500 corrections wait, and a further one is dropped and recor
   clock.advance(600_000)
   expect(await isHeld(2_502)).toBe(true)
 })
+
+test('SHARE3 a second new date waits for each reader of the first, and a flood of them is limited', async () => {
+  const shares = new SellerShares(new ManualClock())
+  const source = { noteFate: async () => true }
+  const move = (reader: number, atMs: number) =>
+    buildNotice('mal', { kind: 'SALE_RESCHEDULED', recipient: `buyer-${reader}`, atMs })
+  async function countHeld(atMs: number): Promise<number> {
+    let held = 0
+    for (let reader = 1; reader <= 1_500; reader++) {
+      const notice = move(reader, atMs)
+      const result = await shares.enforce(source, { notice, channel: 'mail', dailyLimit: 4 })
+      if (result?.ok === false && result.failure === 'held') held += 1
+    }
+    return held
+  }
+  shares.noteSent(move(0, 1), 4)
+
+  expect([await countHeld(1), await countHeld(2)]).toEqual([1_500, 1_500])
+  // Each comes back, in either order, and only the latest stays.
+  expect([await countHeld(2), await countHeld(1)]).toEqual([1_500, 0])
+  expect([await countHeld(3), await countHeld(4), await countHeld(5)]).toEqual([1_500, 1_500, 0])
+})

@@ -27,6 +27,8 @@ const recheckMs = 60_000
  * site once 10,000 wait, by default.
  */
 const waitingMax = 2_500
+/** Extra room for those that take a waiting one's place, because that one leaves only when it next comes back. */
+const replacingMax = 2_000
 /** A correction that has not come back for this long was settled for another reason. */
 const settledAfterMs = 10 * recheckMs
 
@@ -114,11 +116,12 @@ export class SellerShares {
   #holdCorrection(notice: MailNotice, detail: string | undefined): PostResult | undefined {
     const series = nameRepeats(notice)
     const name = `${series} ${notice.atMs} ${notice.seq}`
-    this.#waiting.delete(name)
+    const wasWaiting = this.#waiting.delete(name)
+    const room = waitingMax + (this.#waiting.has(this.#latest.get(series) ?? name) ? replacingMax : 0)
     if (!this.#held.has(name)) this.#latest.set(series, name)
     if ((this.#latest.get(series) ?? name) !== name)
       return { ok: false, failure: 'obsolete', detail: 'A later correction has taken its place.' }
-    if (detail === undefined || this.#countWaiting() >= waitingMax) return undefined
+    if (detail === undefined || (!wasWaiting && this.#countWaiting() >= room)) return undefined
 
     this.#held.set(name, true)
     this.#waiting.set(name, this.#clock.monotonicMs())
