@@ -214,14 +214,15 @@ async function listTextReaders(
   { about, kind, recipient }: MailNotice,
   takesText: (reader: Addressee) => boolean,
 ): Promise<(PersonView & Pick<MailNotice, 'onlyCorrects'>)[]> {
-  const isPersonal = kind === 'INVITATION' || kind === 'INVOICE'
+  const { corrects, followsOwnAct } = messageRules[kind]
+  // Partners share their bids and whatever corrects them, but not an invitation or a bill.
+  const isPersonal = !followsOwnAct && corrects === 'nothing'
   const saleId = about && !isPersonal && (lotOfId(about)?.saleId ?? (about as SaleId))
   const paddle = saleId ? await cluster.read(reads.paddle, { saleId, bidderId: recipient }) : undefined
   const people = await Promise.all([recipient, ...(paddle?.partnerIds ?? [])].map((id) => facts.person(id)))
   const readers = people.filter((person) => person !== undefined).filter(takesText)
 
   // A couple with one number hears news once. Corrections go to each, because either may have had the earlier text.
-  const { corrects } = messageRules[kind]
   const isNews = corrects === 'nothing' || corrects === 'date'
   const firsts = uniqBy(sortBy(readers, ['id']), ({ mobile }) => mobile?.number)
   const others = readers.filter((one) => !isNews && !firsts.includes(one))
