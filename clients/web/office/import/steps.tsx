@@ -135,6 +135,8 @@ function applyChoice(
   const chosen: MappedColumn = { ...(made?.isEarlier === false ? settled : column), ...made?.choice }
   // Each file is asked about again, because its quantities may mean something else.
   if (made?.isEarlier && chosen.target === 'timesthemoney') return column
+  // The other file may have been for another sale, where the same heading held something harmless.
+  if (made?.isEarlier && chosen.target === 'public' && !isPublished(column)) return column
   // The sale's own switch shows donors, whatever this browser remembers.
   if (chosen.target === 'donor') return { ...chosen, isAlsoPublic: false }
   return made?.isEarlier && isPublished(chosen) && (column.isHidden || column.found) ? column : chosen
