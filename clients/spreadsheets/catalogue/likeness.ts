@@ -1,4 +1,5 @@
 /** Measures how well a row of a file fits a lot of the sale. */
+import { isSameTitle } from '../../../protocol/office/same-title.ts'
 import type { AmountReader } from './cell-values.ts'
 import { type FileLot, isObject, type LotTerms, readItem, type SaleLot, toText } from './lots.ts'
 import { mergeLot } from './merge.ts'
@@ -52,6 +53,16 @@ export const score = (row: Row, stored: Stored): number =>
 
 export const isAlike = (one: Item<unknown>, other: Item<unknown>): boolean =>
   one.marks.size === other.marks.size && [...one.marks].every((mark) => other.marks.has(mark))
+
+/**
+ * Whether a title with similar letters is a correction. "Silver salts" and "Silver spoons" are as close as a typo is, so
+ * other words need the same description, or without one the same opening bid.
+ */
+export function isCorrection(row: Omit<Row, 'marks'>, stored: Omit<Stored, 'marks'>): boolean {
+  if (isSameTitle(row.lot.title ?? '', stored.lot.title)) return true
+  if (row.description !== '' && stored.description !== '') return row.description === stored.description
+  return row.lot.openingBid === undefined || row.lot.openingBid === stored.lot.openingBid
+}
 
 export function groupItems<One>(items: readonly One[], readKey: (item: One) => string): Map<string, One[]> {
   const groups = new Map<string, One[]>()

@@ -1,7 +1,7 @@
 /** Finds the rows of a numbered file that may be about another item than the lot with their number. */
 import { isSameTitle, isSimilar } from '../../../protocol/office/same-title.ts'
 import { RetitledLots } from './earlier-imports.ts'
-import { candidatesMax, groupByTitle, groupItems } from './likeness.ts'
+import { candidatesMax, groupByTitle, groupItems, isCorrection } from './likeness.ts'
 import { FitIndex, type LotTraits, measureFit, type RowTraits } from './traits.ts'
 
 /** `moved`: the file and the sale have an item under different numbers. `changed`: the row may as well be an edit. */
@@ -99,6 +99,7 @@ export class NumberDoubts {
 
   #doubtNewTitle(row: RowTraits, own: LotTraits): Doubt | undefined {
     if (this.#looseLots.has(row.title) || this.#looseRows.has(own.title)) return 'moved'
+    if (isSimilar(row.title, own.title) && !isCorrection(row, own)) return 'changed'
 
     const formerLots = this.listRetitled(row)
     if (formerLots.includes(own)) return undefined

@@ -132,6 +132,51 @@ describe('CLI41 a list with other numbers', () => {
   })
 })
 
+describe('CLI41 an item that only resembles a lot', () => {
+  const salts = { lot: '2', number: 2, title: 'A pair of silver salts', description: 'London 1790' }
+  const items = list('Oak table', 'Brass lamp', 'Persian rug').with(1, salts)
+
+  it.each([true, false])('does not take it by a similar title (numbered: %s)', async (isNumbered) => {
+    const spoons = { number: 2, title: 'A pair of silver spoons', description: 'Modern plate' }
+    expect((await compare(items.with(1, spoons), store(items), isNumbered)).errors).toMatchObject([
+      { row: 3, answers: ['2', 'new'] },
+    ])
+
+    const mistyped = store(items.with(1, { ...salts, title: 'A pair of silver slats' }))
+    expect(listChanged(await compare(items, mistyped, isNumbered))).toEqual(['2 changed'])
+  })
+
+  it('does not take it by its title alone, once the rows have moved', async () => {
+    const file = [
+      { number: 1, title: 'Oak table' },
+      { number: 2, title: 'Persian rug' },
+      { number: 3, title: salts.title, description: 'Modern plate' },
+    ]
+    expect((await compare(file, store(items), true, new Map(), 'items')).errors).toMatchObject([
+      { row: 4, answers: ['2', '3', 'new'] },
+    ])
+  })
+
+  it.each([0, 5, 11])('does not take it by a title that counts the rows: %i', async (place) => {
+    const fill = (descriptions: readonly string[]): Item[] =>
+      list(...descriptions.map((_, at) => `Pen ${at + 1}`)).map((pen, at) => ({
+        ...pen,
+        description: descriptions[at] ?? '',
+      }))
+    const flocks = Array.from({ length: 12 }, (_, at) => `${20 + at} ewes`)
+    const pens = store(fill(flocks))
+    const file = fill(flocks.toSpliced(place, 0, 'Two rams'))
+    expect((await compare(file, pens, true)).errors).toMatchObject([{ code: 'lots_moved' }])
+
+    const { errors, lots } = await compare(file, pens, true, new Map(), 'items')
+    expect([errors, lots.map(({ terms }) => terms.item)]).toEqual([
+      [],
+      [...flocks, 'Two rams'].map((description) => ({ description })),
+    ])
+    expect(listChanged(await compare(fill(flocks.with(place, 'Lame')), pens, true))).toHaveLength(1)
+  })
+})
+
 describe('CLI41 forty numbered heifers', () => {
   const heifers = list(...Array(40).fill('Heifer')).map((item, at) => ({ ...item, reserve: 50 + (at % 5) }))
   const repriced = heifers.map((item, at) => (at < 2 ? { ...item, reserve: item.reserve + 1 } : item))

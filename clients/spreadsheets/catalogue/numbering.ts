@@ -16,6 +16,7 @@ import {
   hasSameText,
   type Identified,
   isAlike,
+  isCorrection,
   type Row,
   type Stored,
   toItem,
@@ -80,8 +81,8 @@ function matchRows(
     for (const [at, row] of step === 1 ? rows.entries() : [...rows.entries()].reverse()) {
       const neighbour = isOpen(row) && matches.get(rows[at - step] as Row)
       const next = neighbour ? existing[existing.indexOf(neighbour) + step] : undefined
-      if (next && !isGuarded(next) && !contested.has(next.title) && isSimilar(next.title, row.title))
-        match(row, next)
+      if (next === undefined || isGuarded(next) || contested.has(next.title)) continue
+      if (isSimilar(next.title, row.title) && isCorrection(row, next)) match(row, next)
     }
   return matches
 }

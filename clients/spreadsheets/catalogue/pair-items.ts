@@ -45,6 +45,9 @@ function pairUnique(
 
 const readLooks = ({ details, looks }: Traits<unknown>): string => (details.some(Boolean) ? looks : '')
 
+const sharesMoreThanTitle = ([row, lot]: Pair): boolean =>
+  row.lot.lot === lot.lot.lot || isSimilar(row.description, lot.description)
+
 /** Each row and each lot is in at most one pair. */
 export function pairItems(
   rows: readonly RowTraits[],
@@ -52,7 +55,7 @@ export function pairItems(
   fits: FitIndex,
 ): Map<RowTraits, LotTraits> {
   const inOrder = zip(rows, lots)
-  if (rows.length === 1 && lots.length === 1) return new Map(inOrder)
+  if (rows.length === 1 && lots.length === 1) return new Map(inOrder.filter(sharesMoreThanTitle))
 
   const twins = pairTwins(rows, lots)
   const keepsOrder =

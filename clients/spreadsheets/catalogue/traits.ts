@@ -1,5 +1,6 @@
 /** Reduces the rows of a numbered file and the lots of a sale to the values that both have, so that they compare cheaply. */
 import { listStoredIn, readStored } from './fields.ts'
+import { groupItems } from './likeness.ts'
 import { type Fields, type FileLot, isObject, readItem, type SaleLot, toText } from './lots.ts'
 import { titleKey } from './photos.ts'
 
@@ -47,6 +48,24 @@ const foldValue = (value: unknown): string =>
 const listDescriptions = (texts: unknown): string[] =>
   (isObject(texts) ? Object.values(texts) : [texts ?? '']).map((text) => titleKey(toText(text)))
 
+/**
+ * Titles such as "Pen 1" and "Pen 2" are renumbered with the rows. So a row that alone has the description, or else the details,
+ * of one such lot is compared under that lot's title.
+ */
+function followCountedTitles(rows: readonly RowTraits[], lots: readonly LotTraits[]): RowTraits[] {
+  const readKey = ({ description, details, looks, title }: Traits<unknown>): string =>
+    description !== '' || details.some(Boolean) ? `${title.replace(/\d/g, '')} ${description || looks}` : ''
+  const rowsByKey = groupItems(rows, readKey)
+  const lotsByKey = groupItems(lots, readKey)
+
+  return rows.map((row) => {
+    const key = readKey(row)
+    const [lot, rival] = lotsByKey.get(key) ?? []
+    const isAlone = key !== '' && rival === undefined && rowsByKey.get(key)?.length === 1
+    return lot !== undefined && isAlone ? { ...row, title: lot.title } : row
+  })
+}
+
 export function readTraits(
   fileLots: readonly FileLot[],
   existing: readonly SaleLot[],
@@ -76,7 +95,7 @@ export function readTraits(
     const texts = hasDescriptions ? listDescriptions(readItem(lot.item)['description']) : []
     return describe(lot, texts.find((text) => inFile.has(text)) ?? texts[0] ?? '')
   })
-  return { rows, lots }
+  return { rows: followCountedTitles(rows, lots), lots }
 }
 
 /** Counts the filled details that agree. The same description outweighs them all. */
