@@ -192,7 +192,7 @@ const hasStandingBid = ({ maxBid = 0, status }: Standing): boolean => status !==
 
 /**
  * Whether staff may take a listed guest's record from whoever has signed in to it. They need the right to its money in every sale.
- * A saved card and bids that still run are for operators alone.
+ * A saved card and bids that still run or wait are for operators alone.
  */
 export async function mayTakeBack(
   cluster: Cluster,
@@ -205,8 +205,9 @@ export async function mayTakeBack(
   if (!worksForHouse(staff, await readJoinedSales(cluster, person))) return false
   if ((await cluster.read(reads.consignors, { ids: person.ids })).length > 0) return false
 
-  for await (const { auction, you } of readOwnBids(cluster, id))
-    if (belongsTo(id, auction.id) && hasStandingBid(you)) return false
+  for await (const page of readOwnPages(cluster, id))
+    for (const { auction, writtenBid, you } of page.auctions)
+      if (belongsTo(id, auction.id) && (hasStandingBid(you) || writtenBid !== undefined)) return false
 
   for (const { bidderId, paddle, sale } of await readHeldPaddles(cluster, person)) {
     if (!belongsTo(id, sale.id)) continue
@@ -243,6 +244,12 @@ export const describeSeller = (subject: SubjectId): Identity => ({
 export const isRegisteredId = (id: SubjectId): boolean =>
   /^[a-z2-7]{20}$/.test(id) || findRehearsalOf(id) !== undefined
 
+/** What the person sees in their own list of bids, secret ones included. */
+const readOwnPages = (cluster: Cluster, bidderId: SubjectId) =>
+  iteratePages((after?: string) =>
+    cluster.read(reads.ownBids, { bidderId, limit: 100, ...(after !== undefined && { after }) }),
+  )
+
 /**
  * The auctions that are not over and on which the person has bid, each with their standing. Absentee and written bids are left
  * out, so that no response to staff depends on one.
@@ -251,10 +258,7 @@ export async function* readOwnBids(
   cluster: Cluster,
   bidderId: SubjectId,
 ): AsyncGenerator<{ readonly auction: AuctionView; readonly you: Standing }> {
-  const pages = iteratePages((after?: string) =>
-    cluster.read(reads.ownBids, { bidderId, limit: 100, ...(after !== undefined && { after }) }),
-  )
-  for await (const page of pages)
+  for await (const page of readOwnPages(cluster, bidderId))
     yield* page.auctions.filter(({ auction, you }) => auction.status !== 'scheduled' || you.status !== 'none')
 }
 

@@ -235,6 +235,24 @@ it('WAY5 the manager gives an account back once its bids are removed, and an und
   expect(await site.must(await signInByText(phone), path)).toMatchObject({ phone })
 })
 
+it('WAY5 staff cannot take back an account that shows a written bid', async () => {
+  const { id: liveId } = await site.operate<{ id: string }>('/sales', { title: 'Clocks', mode: 'live' })
+  await site.operate(`/sales/${liveId}/lots`, { lot: '1', title: 'A clock', openingBid: 100 })
+  const { code, id } = await site.operate('/staff', { name: 'Val', role: 'volunteer' })
+  await site.operate(`/sales/${liveId}/staff/${id}`, { jobs: ['door', 'cashier'] }, 'PUT')
+  const token = await redeem(code)
+
+  const { id: bidderId, phone: wrong } = await site.list(liveId)
+  const { paddle } = await site.must<{ paddle: number }>(await signInByText(wrong), `/sales/${liveId}/paddle`)
+  const changes = { bidderId, again: true, phone: site.takeNumber(), texts: true }
+  const correct = async () => (await site.ask(token, `/sales/${liveId}/arrivals`, changes)).status
+
+  await site.operate(`/auctions/${liveId}:1/written-bid`, { paddle, amount: 30_000 })
+  expect(await correct()).toBe(403)
+  await site.operate(`/auctions/${liveId}:1/withdraw-written-bid`, { paddle })
+  expect(await correct()).toBe(200)
+})
+
 it('WAY5 a cashier at the door corrects an address too, unless both ways are proven', async () => {
   const cashier = await addVolunteer('door', 'cashier')
   const email = 'at-the-desk@example.org'
