@@ -317,3 +317,18 @@ it("BOARD7 other people's bids do not change a page of an account's events", asy
   await bid(bo, await createLot(), 500)
   expect(await readWins()).toBe(before)
 })
+
+it('BOARD2 an open board without lots follows a written bid as staff enter, change and withdraw it', async () => {
+  const { id, paddle } = await createSaleLot({ mode: 'live' })
+  const guest = await house.client({ token: ana })
+  await guest.ask({ type: 'board', lots: [] })
+
+  for (const amount of [30_000, 40_000]) {
+    await asStaff(`/auctions/${id}/written-bid`, { paddle, amount })
+    await guest.find(({ standings }) => Object(standings)[0]?.you.writtenBid === amount)
+  }
+
+  await asStaff(`/auctions/${id}/withdraw-written-bid`, { paddle })
+  await guest.find(({ own, type }) => type === 'tick' && Object(own).length === 0)
+  expect(guest.all('tick').flatMap(({ own }) => (own === undefined ? [] : [own]))).toEqual([[id], []])
+})
