@@ -29,6 +29,11 @@ export interface MessageRule {
   /** The channels besides e-mail, which carries every kind. */
   readonly text: ChannelUse
   readonly push: ChannelUse
+  /**
+   * When it pushes the reader's standing on a lot. `with_notification`: the event's own notification has told its recipient.
+   * `always` is for a changed win, which a browser may show from before its history began.
+   */
+  readonly pushesStanding: 'with_notification' | 'always' | 'to_correct'
   /** Its place in the order of sending, and its part of the daily quota. */
   readonly priority: 'billing' | 'notice' | 'interest'
   /** The list that its reader can stop. */
@@ -53,6 +58,7 @@ const callNotice: MessageRule = {
   needsContact: false,
   text: 'never',
   push: 'always',
+  pushesStanding: 'to_correct',
   priority: 'notice',
   list: 'notices',
   queue: 'mail',
@@ -70,6 +76,7 @@ const standingNotice: MessageRule = {
   needsContact: false,
   text: 'always',
   push: 'always',
+  pushesStanding: 'to_correct',
   priority: 'notice',
   list: 'notices',
   queue: 'mail',
@@ -87,6 +94,7 @@ const detailsNotice: MessageRule = {
   needsContact: false,
   text: 'never',
   push: 'never',
+  pushesStanding: 'to_correct',
   priority: 'notice',
   list: 'notices',
   queue: 'mail',
@@ -104,6 +112,7 @@ const linkNotice: MessageRule = {
   needsContact: true,
   text: 'always',
   push: 'always',
+  pushesStanding: 'to_correct',
   priority: 'billing',
   list: 'none',
   queue: 'billing',
@@ -121,6 +130,7 @@ const rules = {
     needsContact: false,
     text: 'always',
     push: 'never',
+    pushesStanding: 'to_correct',
     priority: 'notice',
     list: 'notices',
     queue: 'mail',
@@ -136,6 +146,7 @@ const rules = {
     needsContact: false,
     text: 'never',
     push: 'never',
+    pushesStanding: 'to_correct',
     priority: 'notice',
     list: 'notices',
     queue: 'mail',
@@ -151,6 +162,7 @@ const rules = {
     needsContact: false,
     text: 'always',
     push: 'always',
+    pushesStanding: 'with_notification',
     priority: 'notice',
     list: 'notices',
     queue: 'outbid',
@@ -166,6 +178,7 @@ const rules = {
     needsContact: false,
     text: 'never',
     push: 'never',
+    pushesStanding: 'to_correct',
     priority: 'notice',
     list: 'notices',
     queue: 'mail',
@@ -183,6 +196,7 @@ const rules = {
     needsContact: false,
     text: 'never',
     push: 'always',
+    pushesStanding: 'to_correct',
     priority: 'interest',
     list: 'interests',
     queue: 'matches',
@@ -198,6 +212,7 @@ const rules = {
     needsContact: false,
     text: 'never',
     push: 'always',
+    pushesStanding: 'to_correct',
     priority: 'notice',
     list: 'interests',
     queue: 'mail',
@@ -213,13 +228,14 @@ const rules = {
     needsContact: false,
     text: 'always',
     push: 'always',
+    pushesStanding: 'with_notification',
     priority: 'notice',
     list: 'notices',
     queue: 'mail',
     isRecorded: false,
   },
-  WIN_UNDONE: standingNotice,
-  WIN_REPRICED: { ...standingNotice, topic: 'other' },
+  WIN_UNDONE: { ...standingNotice, pushesStanding: 'always' },
+  WIN_REPRICED: { ...standingNotice, topic: 'other', pushesStanding: 'always' },
   BIDS_REMOVED: standingNotice,
   LOT_CORRECTED: { ...detailsNotice, invitesBid: 'unless_correcting' },
   CONDITIONS_CORRECTED: detailsNotice,
@@ -236,6 +252,7 @@ const rules = {
     needsContact: true,
     text: 'after_interruption',
     push: 'after_interruption',
+    pushesStanding: 'to_correct',
     priority: 'notice',
     list: 'notices',
     queue: 'mail',
@@ -255,6 +272,7 @@ const rules = {
     needsContact: false,
     text: 'never',
     push: 'never',
+    pushesStanding: 'to_correct',
     priority: 'billing',
     list: 'none',
     queue: 'warning',
@@ -270,6 +288,7 @@ const rules = {
     needsContact: false,
     text: 'instead_of_mail',
     push: 'never',
+    pushesStanding: 'to_correct',
     priority: 'billing',
     list: 'none',
     queue: 'billing',
@@ -285,6 +304,7 @@ const rules = {
     needsContact: false,
     text: 'never',
     push: 'never',
+    pushesStanding: 'to_correct',
     priority: 'notice',
     list: 'notices',
     queue: 'mail',
@@ -300,6 +320,7 @@ const rules = {
     needsContact: false,
     text: 'never',
     push: 'never',
+    pushesStanding: 'to_correct',
     priority: 'billing',
     list: 'none',
     queue: 'billing',
@@ -315,6 +336,7 @@ const rules = {
     needsContact: false,
     text: 'never',
     push: 'never',
+    pushesStanding: 'to_correct',
     priority: 'billing',
     list: 'none',
     queue: 'billing',
@@ -330,6 +352,7 @@ const rules = {
     needsContact: false,
     text: 'never',
     push: 'never',
+    pushesStanding: 'to_correct',
     priority: 'billing',
     list: 'none',
     queue: 'billing',
@@ -345,6 +368,7 @@ const rules = {
     needsContact: false,
     text: 'never',
     push: 'never',
+    pushesStanding: 'to_correct',
     priority: 'notice',
     list: 'notices',
     queue: 'mail',
@@ -360,6 +384,7 @@ const rules = {
     needsContact: false,
     text: 'never',
     push: 'never',
+    pushesStanding: 'to_correct',
     priority: 'notice',
     list: 'notices',
     queue: 'mail',
@@ -375,6 +400,7 @@ const rules = {
     needsContact: false,
     text: 'never',
     push: 'never',
+    pushesStanding: 'to_correct',
     priority: 'notice',
     list: 'notices',
     queue: 'mail',
@@ -390,6 +416,7 @@ const rules = {
     needsContact: false,
     text: 'always',
     push: 'always',
+    pushesStanding: 'to_correct',
     priority: 'notice',
     list: 'notices',
     queue: 'mail',
@@ -402,7 +429,7 @@ export type MailKind = keyof typeof rules
 export const messageRules: Readonly<Record<MailKind, MessageRule>> = rules
 export const mailKinds = Object.keys(rules) as MailKind[]
 
-export const isMailKind = (kind: string): kind is MailKind => Object.hasOwn(rules, kind)
+export const isMailKind = (kind: string): kind is MailKind => mailKinds.includes(kind as MailKind)
 
 export const isCorrection = (kind: MailKind): boolean => messageRules[kind].corrects !== 'nothing'
 

@@ -16,7 +16,7 @@ import { subscriptionOf } from '../../../protocol/auctions/web-push.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { summariseNextStep } from '../../../protocol/office/billing/next-step.ts'
 import type { NewClose } from '../../../protocol/office/mail.ts'
-import { isCallNotice, isLinkMail, type MailKind } from '../../../protocol/office/mail-kinds.ts'
+import { isCallNotice, isLinkMail, type MailKind, messageRules } from '../../../protocol/office/mail-kinds.ts'
 import { findObstacle } from '../../../protocol/office/message-obstacles.ts'
 import { describeNewClose } from '../../../protocol/office/new-close.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
@@ -104,8 +104,7 @@ export async function writePushNote(
   return await writeNote(cluster, links, auction, recipient, { told, ...(price !== undefined && { price }) })
 }
 
-/** The entry's own notification tells its recipient of these. */
-const isNotified = (cause: MailKind): boolean => cause === 'OUTBID' || cause === 'WON_AUCTION'
+const isNotified = (cause: MailKind): boolean => messageRules[cause].pushesStanding === 'with_notification'
 const isAboutSale = (cause: MailKind): boolean => isLinkMail(cause) || cause === 'SECTION_WON'
 
 /** The people whom an entry may concern. An entry names only one account of joined paddles, but each has its browsers. */
@@ -146,8 +145,7 @@ function listPushedLots({ endpoints = [] }: BuyerView, saleId: string): Set<Auct
   return new Set(ids.filter((id) => lotOfId(id)?.saleId === saleId))
 }
 
-/** A browser may show a win from before its history began, so a changed win is always pushed. */
-const changesWin = (cause: MailKind): boolean => cause === 'WIN_UNDONE' || cause === 'WIN_REPRICED'
+const changesWin = (cause: MailKind): boolean => messageRules[cause].pushesStanding === 'always'
 
 /** Returns `undefined` for a win that staff have yet to announce. */
 async function chooseWord(
