@@ -79,13 +79,10 @@ describe('importing again', () => {
     ])
   })
 
-  it('uses the number of a withdrawn lot again only for a row that differs', async () => {
-    const existing = [stored(1, { status: 'cancelled' }), stored(2, { status: 'cancelled', reserve: 9 })]
-    const { planned } = await readText('lot,title,opening\n1,Lamp,10\n2,Rug,10', { existing })
-    expect(planned.map(({ outcome, terms }) => [outcome, terms.reserve])).toEqual([
-      ['unchanged', undefined],
-      ['added', undefined],
-    ])
+  it('leaves a withdrawn lot as it is', async () => {
+    const existing = [stored(1, { status: 'cancelled' })]
+    const { planned } = await readText('lot,title,opening\n1,Lamp,20', { existing })
+    expect(planned.map(({ outcome }) => outcome)).toEqual(['unchanged'])
   })
 })
 

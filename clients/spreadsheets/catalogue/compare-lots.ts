@@ -15,10 +15,11 @@ import { quote } from '../tables/table.ts'
 import { AmountReader } from './cell-values.ts'
 import { matchClasses } from './charge-classes.ts'
 import { matchGroups } from './closing-groups.ts'
+import { mayBeSameItem } from './likeness.ts'
 import { type FileLot, type LotTerms, readItem, type SaleLot } from './lots.ts'
 import { missingColumn } from './mapping-checks.ts'
 import { type Difference, listDifferences, mergeLot } from './merge.ts'
-import { identifyLots, mayBeSameItem } from './numbering.ts'
+import { identifyLots } from './numbering.ts'
 import {
   type ChosenLots,
   type ImportedImage,

@@ -1,5 +1,5 @@
 /** Measures how well a row of a file fits a lot of the sale. */
-import { isSameTitle } from '../../../protocol/office/same-title.ts'
+import { isSameTitle, isSimilar } from '../../../protocol/office/same-title.ts'
 import type { AmountReader } from './cell-values.ts'
 import { type FileLot, isObject, type LotTerms, readItem, type SaleLot, toText } from './lots.ts'
 import { mergeLot } from './merge.ts'
@@ -63,6 +63,10 @@ export function isCorrection(row: Omit<Row, 'marks'>, stored: Omit<Stored, 'mark
   if (row.description !== '' && stored.description !== '') return row.description === stored.description
   return row.lot.openingBid === undefined || row.lot.openingBid === stored.lot.openingBid
 }
+
+/** An edited lot may have had any title before. */
+export const mayBeSameItem = (row: FileLot, { title, version = 1 }: SaleLot): boolean =>
+  version > 1 || isSimilar(titleKey(row.title ?? ''), titleKey(title))
 
 export function groupItems<One>(items: readonly One[], readKey: (item: One) => string): Map<string, One[]> {
   const groups = new Map<string, One[]>()

@@ -1,7 +1,7 @@
 /** Finds the rows of a numbered file that may be about another item than the lot with their number. */
 import { isSameTitle, isSimilar } from '../../../protocol/office/same-title.ts'
 import { RetitledLots } from './earlier-imports.ts'
-import { candidatesMax, groupByTitle, groupItems, isCorrection } from './likeness.ts'
+import { candidatesMax, groupByTitle, groupItems, isCorrection, mayBeSameItem } from './likeness.ts'
 import { FitIndex, type LotTraits, measureFit, type RowTraits } from './traits.ts'
 
 /** `moved`: the file and the sale have an item under different numbers. `changed`: the row may as well be an edit. */
@@ -99,12 +99,16 @@ export class NumberDoubts {
 
   #doubtNewTitle(row: RowTraits, own: LotTraits): Doubt | undefined {
     if (this.#looseLots.has(row.title) || this.#looseRows.has(own.title)) return 'moved'
+    if (own.lot.status === 'cancelled') return this.#doubtWithdrawn(row, own)
     if (isSimilar(row.title, own.title) && !isCorrection(row, own)) return 'changed'
+    return this.listRetitled(row).includes(own) ? undefined : 'changed'
+  }
 
+  /** A row that may be the withdrawn item changes nothing until the user restores it. Any other row would take the number. */
+  #doubtWithdrawn(row: RowTraits, own: LotTraits): Doubt | undefined {
+    if (!mayBeSameItem(row.lot, own.lot)) return 'changed'
     const formerLots = this.listRetitled(row)
-    if (formerLots.includes(own)) return undefined
-    // The number of a withdrawn lot may be used again.
-    return formerLots.length > 0 || own.lot.status !== 'cancelled' ? 'changed' : undefined
+    return formerLots.length === 0 || formerLots.includes(own) ? undefined : 'changed'
   }
 
   #doubtNewNumber(row: RowTraits): Doubt | undefined {

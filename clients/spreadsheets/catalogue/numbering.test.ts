@@ -157,6 +157,20 @@ describe('CLI41 an item that only resembles a lot', () => {
     ])
   })
 
+  it('does not take it by a title with another year', async () => {
+    const cases = (...years: number[]): Item[] =>
+      ['Margaux', 'Latour', 'Palmer'].map((name, at) => ({
+        title: `${name} ${years[at]}`,
+        description: 'Twelve bottles',
+      }))
+    const sale = cases(2005, 2005, 2005).map((item, at) => ({ ...item, lot: `${at + 1}` }))
+    const further = cases(2010, 2011, 2012).map((item, at) => ({ ...item, number: at + 4 }))
+    expect(listChanged(await compare(further, store(sale), true))).toEqual(['4 added', '5 added', '6 added'])
+
+    const replaced = cases(2005, 2005, 2010).map((item, at) => ({ ...item, number: at + 2 }))
+    expect(listChanged(await compare(replaced, store(sale), true, new Map(), 'items'))).toEqual(['4 added'])
+  })
+
   it.each([0, 5, 11])('does not take it by a title that counts the rows: %i', async (place) => {
     const fill = (descriptions: readonly string[]): Item[] =>
       list(...descriptions.map((_, at) => `Pen ${at + 1}`)).map((pen, at) => ({
@@ -174,6 +188,29 @@ describe('CLI41 an item that only resembles a lot', () => {
       [...flocks, 'Two rams'].map((description) => ({ description })),
     ])
     expect(listChanged(await compare(fill(flocks.with(place, 'Lame')), pens, true))).toHaveLength(1)
+  })
+})
+
+describe('CLI41 the number of a withdrawn lot', () => {
+  const salts = { lot: '2', title: 'A pair of silver salts', description: 'London 1790', reserve: 50 }
+  const items = list('Oak table', 'Brass lamp', 'Persian rug')
+  const existing = store(items.with(1, { ...salts, isWithdrawn: true }))
+
+  it.each(['Red', salts.description])('goes to an unrelated title only if asked: %s', async (description) => {
+    const file = items.with(1, { number: 2, title: 'Kite', description })
+    expect((await compare(file, existing, true)).errors).toMatchObject([{ row: 3, answers: ['2', 'new'] }])
+    expect(listChanged(await compare(file, existing, true, new Map([[3, 'new']])))).toEqual(['4 added'])
+
+    const reused = await compare(file, existing, true, new Map([[3, '2']]))
+    expect([listChanged(reused), reused.lots[1]?.terms.reserve]).toEqual([['2 added'], undefined])
+  })
+
+  it('goes to a similar title only by restoring the lot', async () => {
+    const file = items.with(1, { number: 2, title: 'A pair of silver spoons', description: 'Modern plate' })
+    const left = await compare(file, existing, true)
+    expect([left.errors, listChanged(left)]).toEqual([[], []])
+    expect(left.notices).toMatchObject([{ row: 3, answers: ['restore'] }])
+    expect(listChanged(await compare(file, existing, true, new Map([[3, 'restore']])))).toEqual(['2 added'])
   })
 })
 

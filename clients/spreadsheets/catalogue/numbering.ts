@@ -17,6 +17,7 @@ import {
   type Identified,
   isAlike,
   isCorrection,
+  mayBeSameItem,
   type Row,
   type Stored,
   toItem,
@@ -24,12 +25,7 @@ import {
 import type { FileLot, Match, SaleLot } from './lots.ts'
 import { checkMovedRows } from './moved-rows.ts'
 import { pairNamesakes, Rivals } from './namesakes.ts'
-import { titleKey } from './photos.ts'
 import type { Problem } from './problems.ts'
-
-/** An edited lot may have had any title before. */
-export const mayBeSameItem = (row: FileLot, { title, version = 1 }: SaleLot): boolean =>
-  version > 1 || isSimilar(titleKey(row.title ?? ''), titleKey(title))
 
 export function identifyLots(
   lots: readonly FileLot[],

@@ -50,19 +50,22 @@ const listDescriptions = (texts: unknown): string[] =>
 
 /**
  * Titles such as "Pen 1" and "Pen 2" are renumbered with the rows. So a row that alone has the description, or else the details,
- * of one such lot is compared under that lot's title.
+ * of one such lot is compared under that lot's title. A count passes titles from row to row, unlike a new year or size.
  */
 function followCountedTitles(rows: readonly RowTraits[], lots: readonly LotTraits[]): RowTraits[] {
   const readKey = ({ description, details, looks, title }: Traits<unknown>): string =>
     description !== '' || details.some(Boolean) ? `${title.replace(/\d/g, '')} ${description || looks}` : ''
   const rowsByKey = groupItems(rows, readKey)
   const lotsByKey = groupItems(lots, readKey)
+  const inFile = new Set(rows.map(({ title }) => title))
+  const inSale = new Set(lots.map(({ title }) => title))
 
   return rows.map((row) => {
     const key = readKey(row)
     const [lot, rival] = lotsByKey.get(key) ?? []
     const isAlone = key !== '' && rival === undefined && rowsByKey.get(key)?.length === 1
-    return lot !== undefined && isAlone ? { ...row, title: lot.title } : row
+    if (lot === undefined || !isAlone) return row
+    return inFile.has(lot.title) || inSale.has(row.title) ? { ...row, title: lot.title } : row
   })
 }
 
