@@ -250,6 +250,12 @@ const readOwnPages = (cluster: Cluster, bidderId: SubjectId) =>
     cluster.read(reads.ownBids, { bidderId, limit: 100, ...(after !== undefined && { after }) }),
   )
 
+/** Whether whoever signs in as the person would see a bid in that list. */
+export async function hasOwnBids(cluster: Cluster, bidderId: SubjectId): Promise<boolean> {
+  for await (const page of readOwnPages(cluster, bidderId)) if (page.auctions.length > 0) return true
+  return false
+}
+
 /**
  * The auctions that are not over and on which the person has bid, each with their standing. Absentee and written bids are left
  * out, so that no response to staff depends on one.

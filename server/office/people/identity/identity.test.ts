@@ -95,6 +95,29 @@ test('PERSON3 an invitation survives a scanner, works once, and its owner can si
   await expect(accept(reminder)).rejects.toThrow('token_invalid')
 })
 
+test.each(['absentee', 'written'])(
+  'PERSON3 a forwarded invitation does not open a verified account with a waiting %s bid',
+  async (kind) => {
+    const live = await venue.operate<Gala>('/sales', {
+      title: 'Clocks',
+      mode: 'live',
+      showsAdvanceBids: false,
+    })
+    const lot = { lot: '1', title: 'A clock', openingBid: 100 }
+    const { id: auctionId } = await venue.operate<Gala>(`/sales/${live.id}/lots`, lot)
+    const id = await venue.list(live, { ...ann, paddle: 106 })
+    const { token } = await accept(await venue.invite(id))
+    const reminder = await venue.invite(id)
+    expect(await preview(reminder)).toBe('open')
+
+    if (kind === 'absentee') await venue.bid(token, auctionId, 30_000)
+    else await venue.operate(`/auctions/${auctionId}/written-bid`, { paddle: 106, amount: 30_000 })
+    expect(await venue.readBids(token)).toEqual([auctionId])
+    expect(await preview(reminder)).toBe('needs_code')
+    await expect(accept(reminder)).rejects.toThrow('token_invalid')
+  },
+)
+
 test.each([false, true])(
   'PERSON3 only the same device can accept again (registered there: %s)',
   async (isRegistered) => {

@@ -1,7 +1,7 @@
 /**
  * The link in an invitation signs the guest in, once. Mail scanners open links, so looking at an invitation changes nothing.
  *
- * People forward invitations, so a link never opens an account with a saved card or running bids.
+ * People forward invitations, so a link never opens an account with a saved card, or with bids that run or wait.
  * Source: docs/internals/spec.md PERSON3.
  */
 
@@ -18,7 +18,7 @@ import { jsonAnswer } from '../../../engine/http/answers.ts'
 import type { Call } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { readCardsOf } from '../../billing/provider-payments.ts'
-import { hasActivity, readRunningBids } from '../../directory/account-use.ts'
+import { hasActivity, hasOwnBids } from '../../directory/account-use.ts'
 import { resolvePerson } from '../../directory/resolved-person.ts'
 import { findSellersEntries } from '../../directory/sellers-entries.ts'
 import { isClosedTo } from '../sign-in/closed-address.ts'
@@ -63,7 +63,7 @@ async function open(
   if (atMs <= family.signedInAtMs && !isRetry) return { ...invitation, person, status: 'used' }
   const hasStake = async (): Promise<boolean> =>
     (await readCardsOf(cluster, await resolvePerson(cluster, person.id))).length > 0 ||
-    (await readRunningBids(cluster, person.id).next()).done !== true ||
+    (await hasOwnBids(cluster, person.id)) ||
     (!isConfirmed(person, invitation.email) && (await hasActivity(cluster, person)))
   const revoked = await readRevoked(cluster)
   const needsCode =
