@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { describeValue, nameField, readPricing } from './entry-words.ts'
+import { describeFact, describeValue, nameField, readPricing } from './entry-words.ts'
 
 const event = { type: 'bid_placed', atMs: 0 }
 const describe = (name: string, value: unknown, terms?: object): string =>
@@ -19,4 +19,13 @@ it('writes nested terms and unknown names as words', () => {
   )
   expect(describe('softClose', { windowMs: 120_000 })).toBe('Within the last: 2 minutes')
   expect(nameField('fallEveryMs')).toBe('Fall every')
+})
+
+it('quotes the facts that a seller names, and takes only the estimate for money', () => {
+  const source = { event, lot: readPricing({ ...event, currency: 'USD' }) }
+  expect(describeFact('made', { from: 1850, to: 1860 }, source)).toBe('made: from: 1850, to: 1860')
+  expect(describeFact('sizes', [{ low: 4, high: 6 }, 'XL'], source)).toBe('sizes: low: 4, high: 6; XL')
+  expect(describeFact('estimate', { low: 20_000, high: 30_000 }, source)).toBe(
+    'estimate: Low: $200.00, High: $300.00',
+  )
 })

@@ -140,6 +140,18 @@ export function describeValue(name: string, value: unknown, source: ValueSource)
   return parts.flatMap(([label, text]) => (text === '' ? [] : `${label}: ${text}`)).join(', ')
 }
 
+function quoteFact(value: unknown): string {
+  if (typeof value !== 'object' || value === null) return String(value)
+  if (Array.isArray(value)) return value.map(quoteFact).join('; ')
+  return Object.entries(value)
+    .map(([name, one]) => `${name}: ${quoteFact(one)}`)
+    .join(', ')
+}
+
+/** A member of a lot's `item`. The seller names all but the estimate, so their names say nothing about their units. */
+export const describeFact = (name: string, value: unknown, source: ValueSource): string =>
+  `${name}: ${name === 'estimate' ? describeValue(name, value, source) : quoteFact(value)}`
+
 /** The currency and the number of units that an event states, if it states a currency. */
 export function readPricing(event: LedgerEvent | undefined): PricedLot | undefined {
   if (typeof event?.['currency'] !== 'string') return undefined

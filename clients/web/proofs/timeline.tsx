@@ -12,7 +12,7 @@ import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { Icon } from '../base/ui/icon.tsx'
 import { useTitle } from '../base/ui/use-title.ts'
-import { describeValue, nameEvent, nameField, readPricing, utc } from './entry-words.ts'
+import { describeFact, describeValue, nameEvent, nameField, readPricing, utc } from './entry-words.ts'
 import { trustedKeys } from './parts.ts'
 import './proofs.css'
 
@@ -118,10 +118,7 @@ function listLotTexts({ event }: OpenedEntry): readonly string[] {
   const item = readItem(event)
   const { description: _, ...details } = typeof item === 'string' ? {} : Object(item)
   const source = { event, lot: readPricing(event) }
-  // The seller names the other facts, so their names say nothing about their units.
-  const facts = Object.entries(details).map(([name, value]) =>
-    typeof value === 'object' ? `${name}: ${describeValue(name, value, source)}` : `${name}: ${value}`,
-  )
+  const facts = Object.entries(details).map(([name, value]) => describeFact(name, value, source))
   return [...listDescriptions(item), ...(facts.length === 0 ? [] : [facts.join('\n')])]
 }
 
