@@ -22,6 +22,8 @@ export function holdBid(bid: HeldBid | undefined, onLeave: () => void): void {
   window.addEventListener('hashchange', () => takeHeldBid() && onLeave(), { once: true })
 }
 
+export const isHeld = (bid: HeldBid): boolean => bid === held
+
 /** Returns the held bid once. The caller must send it, hold it again, or say that it was not placed. */
 export function takeHeldBid(): HeldBid | undefined {
   const bid = held

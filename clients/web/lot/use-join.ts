@@ -15,7 +15,7 @@ import { useApp } from '../base/ui/app-context.ts'
 import { useShared } from '../base/ui/use-shared.ts'
 import { sentenceOf } from '../base/words.ts'
 import { shareSentBids } from '../notices/sent-bids.ts'
-import { type HeldBid, holdBid, takeHeldBid } from './held-bid.ts'
+import { type HeldBid, holdBid, isHeld, takeHeldBid } from './held-bid.ts'
 import type { LotFeed } from './lot-feed.ts'
 
 interface Join {
@@ -28,10 +28,11 @@ interface Join {
 const admitsAtOnce = ({ deposit, needsApproval, requiresCard }: SaleBody): boolean =>
   !needsApproval && requiresCard !== true && deposit === undefined
 
-function describePromise({ text }: HeldBid, auction: AuctionView): string | undefined {
+function describePromise(bid: HeldBid, auction: AuctionView): string | undefined {
   if (!takesBids(auction)) return t`This lot takes no bids now, so your bid will not be placed.`
-  const typed = typedAmount(text, auction.currency)
-  return typed.ok
+  const typed = typedAmount(bid.text, auction.currency)
+  // A bid that was given up during a pause does not come back when the lot resumes.
+  return typed.ok && isHeld(bid)
     ? t`Your bid of ${bidMoney(typed.amount, auction)} on “${auction.title}” is placed when you finish this step.`
     : undefined
 }
