@@ -16,10 +16,9 @@ import type { FileLots } from '../../../spreadsheets/catalogue/read-lots.ts'
 import { isSaleroom } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'
 import { Field } from '../../base/ui/form.tsx'
+import type { ColumnChoice } from './apply-choice.ts'
 import { ColumnList } from './column-list.tsx'
 import { describePrivateValue, fieldNames, nameDescription } from './words.ts'
-
-export type ColumnChoice = Required<Pick<MappedColumn, 'target' | 'language' | 'isAlsoPublic'>>
 
 interface ColumnsProps {
   readonly columns: readonly MappedColumn[]

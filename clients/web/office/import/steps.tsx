@@ -16,12 +16,7 @@ import {
 } from '../../../spreadsheets/catalogue/catalogue-file.ts'
 import { compareLots } from '../../../spreadsheets/catalogue/compare-lots.ts'
 import type { Match, SaleLot } from '../../../spreadsheets/catalogue/lots.ts'
-import {
-  isPublished,
-  type MappedColumn,
-  type Mapping,
-  proposeMapping,
-} from '../../../spreadsheets/catalogue/mapping.ts'
+import { type MappedColumn, type Mapping, proposeMapping } from '../../../spreadsheets/catalogue/mapping.ts'
 import { canStartFromValue } from '../../../spreadsheets/catalogue/mapping-checks.ts'
 import { letterRepeats, withAnswers } from '../../../spreadsheets/catalogue/numbering.ts'
 import { isDoubt, type Problem } from '../../../spreadsheets/catalogue/problems.ts'
@@ -36,9 +31,10 @@ import { Loaded } from '../../base/ui/load.tsx'
 import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 import { SelectField } from '../../staff/parts.tsx'
 import { Findings, readTableBytes } from '../findings.tsx'
+import { applyChoice, type SaleChoice } from './apply-choice.ts'
 import { CharacterSetField } from './character-set.tsx'
 import { useColumnChoices } from './column-list.tsx'
-import { type AmountChoices, AmountOptions, type ColumnChoice, Columns } from './columns.tsx'
+import { type AmountChoices, AmountOptions, Columns } from './columns.tsx'
 import { GroupsAndUnits } from './groups-and-units.tsx'
 import { LotPreview } from './lot-preview.tsx'
 import { PhotoMatcher } from './photo-matcher.tsx'
@@ -125,23 +121,6 @@ function FileSteps(props: WithLots & { readonly file: File }): JSX.Element {
   )
 }
 
-/** A choice from another file never publishes a column that is hidden in this one, or that now has private values. */
-function applyChoice(
-  column: MappedColumn,
-  made?: { readonly choice: ColumnChoice; readonly isEarlier: boolean },
-): MappedColumn {
-  // A choice for another file says nothing about the titles in this one.
-  const { titleDoubt: _doubt, ...settled } = column
-  const chosen: MappedColumn = { ...(made?.isEarlier === false ? settled : column), ...made?.choice }
-  // Each file is asked about again, because its quantities may mean something else.
-  if (made?.isEarlier && chosen.target === 'timesthemoney') return column
-  // The other file may have been for another sale, where the same heading held something harmless.
-  if (made?.isEarlier && chosen.target === 'public' && !isPublished(column)) return column
-  // The sale's own switch shows donors, whatever this browser remembers.
-  if (chosen.target === 'donor') return { ...chosen, isAlsoPublic: false }
-  return made?.isEarlier && isPublished(chosen) && (column.isHidden || column.found) ? column : chosen
-}
-
 /** Opening bids that follow from values need a column, in which the user can correct them. */
 function addOpeningColumn(
   columns: MappedColumn[],
@@ -154,7 +133,7 @@ function addOpeningColumn(
 
 function Mapped(props: WithLots & { readonly table: CatalogueFile }): JSX.Element {
   const { existing, sale, table } = props
-  const choices = useColumnChoices<ColumnChoice>('lots', table.columns)
+  const choices = useColumnChoices<SaleChoice>('lots', table.columns)
   const amounts = useSignal<AmountChoices>({})
   const showsDonors = useSignal<boolean | undefined>(undefined)
   const fixes = useSignal<Fixes>(new Map())
@@ -168,7 +147,7 @@ function Mapped(props: WithLots & { readonly table: CatalogueFile }): JSX.Elemen
       charges: sale.charges,
       existing,
     })
-    const columns = proposal.columns.map((column) => applyChoice(column, choices.find(column)))
+    const columns = proposal.columns.map((column) => applyChoice(column, choices.find(column), sale))
     const mapping = {
       ...proposal,
       ...amounts.value,
@@ -226,7 +205,7 @@ function Mapped(props: WithLots & { readonly table: CatalogueFile }): JSX.Elemen
       <fieldset class="import-step stack" disabled={props.isBusy.value}>
         <Columns
           columns={columns}
-          onChoose={choices.choose}
+          onChoose={(column, choice) => choices.choose(column, { ...choice, saleId: sale.id })}
           showsDonors={showsDonors.value ?? sale.showsDonors === true}
           onShowDonors={(isShown) => {
             showsDonors.value = isShown
