@@ -6,8 +6,11 @@ const event = (type: string, auctionId: string, more: object = {}) =>
   ({ type, auctionId, seq: 3, ...more }) as unknown as StreamEvent
 
 it('tells the bidders of each lot where they stand before its leader gets another name', () => {
-  const [first, second] = ['a', 'b'].map((id) => event('bid_retracted', id, { seqs: [] }))
-  const [leading, outbid, other] = [event('leading', 'a'), event('outbid', 'a'), event('leading', 'b')]
+  const first = event('bid_retracted', 'a', { seqs: [] })
+  const second = event('bid_retracted', 'b', { seqs: [] })
+  const leading = event('leading', 'a')
+  const outbid = event('outbid', 'a')
+  const other = event('leading', 'b')
   const events = [first, leading, outbid, second, other] as StreamEvent[]
   expect([...orderForDelivery(events)]).toEqual([leading, outbid, first, other, second])
 })
