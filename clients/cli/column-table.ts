@@ -11,7 +11,8 @@ import type { MappedColumn, Mapping, Target } from '../spreadsheets/catalogue/ma
 import type { PrivateValue } from '../spreadsheets/catalogue/private-data.ts'
 import type { Column } from '../spreadsheets/tables/table.ts'
 import { usageFailure } from './failure.ts'
-import { clip, plain, table } from './text.ts'
+import { table } from './table.ts'
+import { clip, plain } from './text.ts'
 
 export interface ColumnOptions {
   readonly column?: readonly string[]

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { PrivateEventFrame } from '../../protocol/socket/server-frames.ts'
 import { view } from '../core/testing/frames.ts'
+import { table } from './table.ts'
 import { auctionText, ownEventText } from './text.ts'
 
 const event = { auctionId: view().id, seq: 1, epoch: 1, serverTime: 5 }
@@ -26,4 +27,16 @@ describe('RANK3 and RANK4: an auction in which bidders see ranks, in a terminal'
     const ranking = [{ bidder: 'bidder-2', amount: 850 }]
     expect(auctionText(view({ currency: 'EUR', ranking }), 0)).toMatch(/^number 1 +8\.50 EUR by bidder-2$/m)
   })
+})
+
+it('a table aligns its columns by their width in a terminal', () => {
+  const rows = [
+    ['青花瓷', '1'],
+    ['Cafe\u0301', '2'],
+  ]
+  expect(table([{ title: 'title' }, { title: 'lot' }], rows).split('\n')).toEqual([
+    'title   lot',
+    '青花瓷  1',
+    'Cafe\u0301    2',
+  ])
 })

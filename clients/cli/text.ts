@@ -1,5 +1,5 @@
 /**
- * Formats tables, durations, auctions and events for the terminal. Control characters are removed from
+ * Formats durations, auctions and events for the terminal. Control characters are removed from
  * user-supplied text, such as titles and aliases, so that it cannot control the terminal.
  */
 import type { AuctionView, Standing } from '../../protocol/auctions/auction-view.ts'
@@ -21,27 +21,6 @@ export function plain(text: string): string {
 export function clip(text: string, length: number): string {
   const characters = [...text]
   return characters.length <= length ? text : `${characters.slice(0, length - 1).join('')}…`
-}
-
-export interface Column {
-  readonly title: string
-  readonly isRight?: boolean
-}
-
-/** Aligned columns with a heading; the last column is not padded. */
-export function table(columns: readonly Column[], rows: readonly (readonly string[])[]): string {
-  const widths = columns.map((column, at) =>
-    Math.max(column.title.length, ...rows.map((row) => [...(row[at] ?? '')].length)),
-  )
-  const line = (cells: readonly string[]): string =>
-    cells
-      .map((cell, at) => {
-        const padding = ' '.repeat(Math.max(0, (widths[at] ?? 0) - [...cell].length))
-        return columns[at]?.isRight === true ? padding + cell : cell + padding
-      })
-      .join('  ')
-      .trimEnd()
-  return [columns.map((column) => column.title), ...rows].map(line).join('\n')
 }
 
 /** The name, if the reader may see it, and the id that other commands take. */

@@ -14,25 +14,29 @@ import { ScriptedHouse } from './scripted-house.ts'
 const pathOf = (path: string): string => fileURLToPath(new URL(path, import.meta.url))
 
 /**
- * Finds a system Python that has `websockets`, or else installs that package in a temporary virtual
+ * Finds a system Python that has the client's packages, or else installs them in a temporary virtual
  * environment.
  */
 function pythonWithSockets(): string | undefined {
-  const has = (one: string): boolean => spawnSync(one, ['-c', 'import websockets']).status === 0
+  const has = (one: string): boolean => spawnSync(one, ['-c', 'import urllib3, websockets']).status === 0
   const found = ['python3', '/usr/bin/python3'].find(has)
   if (found !== undefined) return found
   const quiet = { stdio: 'ignore', timeout: 120_000 } as const
   const isMade = spawnSync('python3', ['-m', 'venv', folder], quiet).status === 0
   const own = join(folder, 'bin', 'python')
-  const install = ['-m', 'pip', 'install', '-q', 'websockets']
+  const install = ['-m', 'pip', 'install', '-q', 'urllib3', 'websockets']
   return isMade && spawnSync(own, install, quiet).status === 0 ? own : undefined
 }
 
 const folder = mkdtempSync(join(tmpdir(), 'martillo-python-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 const python = pythonWithSockets()
-const hasPython = hasTool('Python with websockets', python ?? 'python3', ['-c', 'import websockets'])
-if (!hasPython) console.log('clients/python LEFT OUT: Python 3.10 with websockets, or PyPI, is missing')
+const hasPython = hasTool('Python with urllib3 and websockets', python ?? 'python3', [
+  '-c',
+  'import urllib3, websockets',
+])
+if (!hasPython)
+  console.log('clients/python LEFT OUT: Python 3.10 with urllib3 and websockets, or PyPI, is missing')
 
 const sdks = [
   {

@@ -30,7 +30,10 @@ import { FixClient } from '../fix/testing/client.ts'
 
 const seed = Number(process.env['TEST_SEED'] ?? 1)
 const python = '/usr/bin/python3'
-const hasPython = hasTool('python3-websockets', python, ['-c', 'import websockets'])
+const hasPython = hasTool('python3-urllib3 and python3-websockets', python, [
+  '-c',
+  'import urllib3, websockets',
+])
 const timeout = 120_000
 const platform = { clock: systemClock, random: Math.random, newId: randomUUID }
 
@@ -464,7 +467,6 @@ test.runIf(hasPython)(
 /** Order 1 was refused long ago. The trader sends it again, and is told to slow down first. */
 const throttledTrader = `
 import asyncio, json, sys
-from email.message import Message
 from martillo import http
 from martillo.api import Api
 
@@ -479,7 +481,7 @@ async def main():
     def throttle_once(request, timeout_s):
         http._ask = ask
         loop.call_soon_threadsafe(has_left.set)
-        return 429, b"", 0, Message()
+        return 429, b"", {"Retry-After": "0"}
 
     http._ask = throttle_once
     again = asyncio.ensure_future(sell(1, 10**12))
@@ -505,7 +507,6 @@ test.runIf(hasPython)(
 /** Each order is turned away, with a pause of more than two timeouts. */
 const delayedTrader = `
 import asyncio, json, sys
-from email.message import Message
 from martillo import http
 from martillo.api import Api
 
@@ -517,7 +518,7 @@ async def main():
         if b"price" not in request.data:
             return ask(request, 30)
         attempts.append(request)
-        return 429, b"", 3 * timeout_s, Message()
+        return 429, b"", {"Retry-After": "1"}
 
     http._ask = throttle_orders
     order = api.place_order({"bookId": sys.argv[3], "side": "sell", "quantity": 1, "number": 1, "price": 1001})

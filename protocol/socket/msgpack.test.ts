@@ -1,4 +1,4 @@
-/** Our msgpack against an implementation that nobody here wrote, in both directions. */
+/** Our msgpack reader against msgpackr, and the options with which msgpackr writes our frames. */
 import fc from 'fast-check'
 import { Packr, Unpackr } from 'msgpackr'
 import { describe, expect, it } from 'vitest'
@@ -63,9 +63,13 @@ describe('writeMsgpack', () => {
     expect(readMsgpack(writeMsgpack({ a: 1, b: undefined }))).toEqual({ ok: true, value: { a: 1 } })
   })
 
-  it('refuses values that JSON does not have, and can be used afterwards', () => {
-    expect(() => writeMsgpack({ amount: 1n })).toThrow(TypeError)
-    expect(readMsgpack(writeMsgpack({ amount: 1 }))).toEqual({ ok: true, value: { amount: 1 } })
+  it('WIRE3 writes null for an undefined element, and replaces half a surrogate pair', () => {
+    expect(readMsgpack(writeMsgpack([undefined, 'a\uD800']))).toEqual({ ok: true, value: [null, 'a\uFFFD'] })
+  })
+
+  it("WIRE2 treats a user's field names as plain names", () => {
+    const item = { constructor: 'Wren', toJSON: 'yes', hasOwnProperty: 1 }
+    expect(JSON.stringify(readMsgpack(writeMsgpack(item)))).toBe(JSON.stringify({ ok: true, value: item }))
   })
 
   it('grows for long lists and long text', () => {

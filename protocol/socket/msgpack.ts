@@ -1,14 +1,15 @@
 /**
- * A msgpack reader and writer for exactly the values that JSON has.
+ * Reads and writes msgpack, for exactly the values that JSON has. msgpackr writes. The reader is ours, because it guards the public socket.
  *
  * The reader never throws, and trusts no declared length before it has the bytes, so it allocates no more
  * than the frame's size. It refuses extensions, binary values, non-string keys and non-finite numbers.
  *
- * Integers beyond 32 bits are written as doubles (exact up to 2^53−1), as msgpackr does, because JavaScript
+ * Integers beyond 32 bits are written as doubles (exact up to 2^53−1), because JavaScript
  * readers turn a 64-bit integer into a BigInt. Source: msgpack specification; RFC 3629; spec WIRE2, WIRE3.
  */
+import { Packr } from 'msgpackr'
 import { depthMax } from '../limits.ts'
-import { readUtf8, utf8Length, writeUtf8 } from './utf8.ts'
+import { readUtf8 } from './utf8.ts'
 
 export type MsgpackRead =
   | { readonly ok: true; readonly value: unknown }
@@ -221,120 +222,19 @@ export function readMsgpack(bytes: Uint8Array, levelsMax: number = depthMax): Ms
   return fault === undefined ? { ok: true, value } : { ok: false, code: 'malformed_msgpack', message: fault }
 }
 
-class Writer {
-  #bytes = new Uint8Array(1024)
-  #view = new DataView(this.#bytes.buffer)
-  #at = 0
-
-  /** Returns a copy of the bytes written since the last call. */
-  take(): Uint8Array {
-    const written = this.#bytes.slice(0, this.#at)
-    this.#at = 0
-    return written
-  }
-
-  /** Drops the remains of a write that threw. */
-  reset(): void {
-    this.#at = 0
-  }
-
-  #room(length: number): number {
-    const start = this.#at
-    const end = start + length
-    if (end > this.#bytes.length) {
-      const grown = new Uint8Array(Math.max(end, 2 * this.#bytes.length))
-      grown.set(this.#bytes)
-      this.#bytes = grown
-      this.#view = new DataView(grown.buffer)
-    }
-    this.#at = end
-    return start
-  }
-
-  #tag(tag: number): void {
-    const start = this.#room(1)
-    this.#bytes[start] = tag
-  }
-
-  /** A tag, then an unsigned integer of 1, 2 or 4 bytes. */
-  #sized(tag: number, value: number, size: 1 | 2 | 4): void {
-    const start = this.#room(1 + size)
-    this.#bytes[start] = tag
-    if (size === 1) this.#view.setUint8(start + 1, value)
-    else if (size === 2) this.#view.setUint16(start + 1, value)
-    else this.#view.setUint32(start + 1, value)
-  }
-
-  #number(value: number): void {
-    if (!Number.isInteger(value) || value >= two32 || value < -0x8000_0000) {
-      // Integers beyond 32 bits are written as doubles, because msgpackr reads a 64-bit integer as a BigInt.
-      const start = this.#room(9)
-      this.#bytes[start] = 0xcb
-      this.#view.setFloat64(start + 1, value)
-    } else if (value >= 0) {
-      if (value < 0x80) this.#tag(value)
-      else if (value < 0x100) this.#sized(0xcc, value, 1)
-      else if (value < 0x1_0000) this.#sized(0xcd, value, 2)
-      else this.#sized(0xce, value, 4)
-    } else if (value >= -0x20) this.#tag(0x100 + value)
-    else if (value >= -0x80) this.#sized(0xd0, value, 1)
-    else if (value >= -0x8000) this.#sized(0xd1, value, 2)
-    else this.#sized(0xd2, value, 4)
-  }
-
-  #text(text: string): void {
-    const length = utf8Length(text)
-    if (length < 0x20) this.#tag(0xa0 | length)
-    else if (length < 0x100) this.#sized(0xd9, length, 1)
-    else if (length < 0x1_0000) this.#sized(0xda, length, 2)
-    else this.#sized(0xdb, length, 4)
-    const start = this.#room(length)
-    writeUtf8(text, this.#bytes, start)
-  }
-
-  #head(small: number, wide: number, count: number): void {
-    if (count < 0x10) this.#tag(small | count)
-    else if (count < 0x1_0000) this.#sized(wide, count, 2)
-    else this.#sized(wide + 1, count, 4)
-  }
-
-  #map(value: object): void {
-    const entries = Object.entries(value)
-    let count = 0
-    for (const entry of entries) if (entry[1] !== undefined) count += 1
-    this.#head(0x80, 0xde, count)
-    for (const [key, inner] of entries) {
-      if (inner === undefined) continue
-      this.#text(key)
-      this.write(inner)
-    }
-  }
-
-  write(value: unknown): void {
-    if (typeof value === 'string') this.#text(value)
-    else if (typeof value === 'number') this.#number(value)
-    else if (typeof value === 'boolean') this.#tag(value ? 0xc3 : 0xc2)
-    else if (value === null || value === undefined) this.#tag(0xc0)
-    else if (Array.isArray(value)) {
-      this.#head(0x90, 0xdc, value.length)
-      for (const inner of value) this.write(inner)
-    } else if (typeof value === 'object') this.#map(value)
-    else throw new TypeError(`a ${typeof value} has no msgpack form here`)
-  }
+/** msgpackr's type of options lacks `skipValues`, so they cannot be a literal in the call. */
+const writerOptions = {
+  useRecords: false,
+  variableMapSize: true,
+  // As in JSON, an undefined field is left out, and an undefined element of a list is null.
+  skipValues: [undefined],
+  encodeUndefinedAsNil: true,
+  // A lot's item is a user's JSON, and may have a field named `toJSON`.
+  useToJSON: false,
 }
+const packr = new Packr(writerOptions)
 
-const writer = /* @__PURE__ */ new Writer()
-
-/**
- * Encodes a JSON value as msgpack, omitting `undefined` fields as JSON does. Throws a TypeError for any other
- * value, which is a bug in the caller.
- */
+/** Encodes a JSON value as msgpack. The result is a copy, so that a cached frame does not keep msgpackr's whole buffer alive. */
 export function writeMsgpack(value: unknown): Uint8Array {
-  try {
-    writer.write(value)
-  } catch (error) {
-    writer.reset()
-    throw error
-  }
-  return writer.take()
+  return new Uint8Array(packr.pack(value))
 }

@@ -9,7 +9,6 @@ import {
   type Clock,
   HouseHttp,
   jsonCodec,
-  msgpackCodec,
   Session,
   type Transport,
   type WebSocketClass,
@@ -17,6 +16,7 @@ import {
 } from '../../clients/core/index.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
+import { msgpackCodec } from './msgpack-codec.ts'
 
 const clock: Clock = systemClock
 

@@ -1,20 +1,15 @@
 /**
- * Encodes and decodes WebSocket frames, with one codec for each subprotocol.
+ * Encodes and decodes WebSocket frames.
  *
  * Decoding never throws: an invalid message gives `undefined`. Frames of unknown types are passed on, and the
- * session ignores them. The web client uses only JSON, which keeps MessagePack out of its bundle.
+ * session ignores them. The client has only the codec for JSON, which keeps MessagePack out of its bundle.
  */
 
 import { answerDepthMax } from '../../../protocol/limits.ts'
 import type { ClientFrame } from '../../../protocol/socket/client-frames.ts'
 import { readJson, writeJson } from '../../../protocol/socket/json.ts'
-import { readMsgpack, writeMsgpack } from '../../../protocol/socket/msgpack.ts'
 import type { ServerFrame } from '../../../protocol/socket/server-frames.ts'
-import {
-  jsonSubprotocol,
-  msgpackSubprotocol,
-  type Subprotocol,
-} from '../../../protocol/socket/subprotocols.ts'
+import { jsonSubprotocol, type Subprotocol } from '../../../protocol/socket/subprotocols.ts'
 
 export interface Codec {
   readonly subprotocol: Subprotocol
@@ -36,15 +31,6 @@ export const jsonCodec: Codec = {
   encode: writeJson,
   decode(data) {
     const read = typeof data === 'string' ? readJson(data, answerDepthMax) : undefined
-    return read?.ok === true ? asFrame(read.value) : undefined
-  },
-}
-
-export const msgpackCodec: Codec = {
-  subprotocol: msgpackSubprotocol,
-  encode: writeMsgpack,
-  decode(data) {
-    const read = typeof data === 'string' ? undefined : readMsgpack(data, answerDepthMax)
     return read?.ok === true ? asFrame(read.value) : undefined
   },
 }
