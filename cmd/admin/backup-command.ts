@@ -6,7 +6,15 @@
  */
 import { existsSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { CliFailure, exitCodes, Target, type TargetOptions } from '../../clients/cli/index.ts'
+import { json } from 'node:stream/consumers'
+import {
+  CliFailure,
+  exitCodes,
+  type Io,
+  ProgressLine,
+  Target,
+  type TargetOptions,
+} from '../../clients/cli/index.ts'
 import { readArchive, readEntry, writeArchive } from '../../deployment/backup/archive.ts'
 import { BackupError, describeError } from '../../deployment/backup/backup-error.ts'
 import {
@@ -16,11 +24,13 @@ import {
   type KeyOptions,
   loadEncryption,
 } from '../../deployment/backup/encryption.ts'
+import { openDownload } from '../../deployment/backup/open-download.ts'
 import { backupSection, describeDeployment } from '../../deployment/backup/settings.ts'
 import { headName, snapshotEntries, snapshotHead } from '../../deployment/backup/snapshot.ts'
 import { withNodeState } from '../../deployment/backup/state-nodes.ts'
 import {
   type Bytes,
+  counted,
   createFolder,
   inspected,
   peek,
@@ -79,7 +89,7 @@ export async function runBackup(file: string, options: BackupOptions, shell: She
     written = await withNodeState(nodes, (received) => {
       const state = inspected(received, checkBackup)
       const archive = writeArchive(snapshotEntries({ ...deployment, state, nowMs: systemClock.nowMs() }))
-      return save(file, archive, encrypt, io.signal)
+      return save(file, archive, encrypt, io)
     })
   } else written = await download(file, options, encrypt, shell)
   const { bytes, elsewhere = [], encrypted } = written
@@ -96,50 +106,56 @@ async function download(
 ): Promise<Written> {
   const target = new Target(options, io)
   const headers = { authorization: `Bearer ${await target.requireManagingToken()}` }
-  const response = await fetch(`${target.url}/backups`, { method: 'POST', headers, signal: io.signal }).catch(
-    () => {
-      const text = `no response from ${target.url}: a backup needs a running server (name another with --url)`
-      throw new CliFailure(exitCodes.unreachable, text, { code: 'unreachable' })
-    },
-  )
-  if (!response.ok || response.body === null) {
-    const problem = (await response.json().catch(() => ({}))) as { detail?: string; title?: string }
+  const response = await openDownload(new URL(`${target.url}/backups`), {
+    method: 'POST',
+    headers,
+    signal: io.signal,
+  }).catch(() => {
+    const text = `no response from ${target.url}: a backup needs a running server (name another with --url)`
+    throw new CliFailure(exitCodes.unreachable, text, { code: 'unreachable' })
+  })
+  if (response.statusCode !== 200) {
+    const problem = (await json(response).catch(() => ({}))) as { detail?: string; title?: string }
     throw new BackupError(
-      `${target.url} gave no backup: ${problem.detail ?? problem.title ?? response.status}`,
+      `${target.url} gave no backup: ${problem.detail ?? problem.title ?? response.statusCode}`,
     )
   }
   try {
-    const { all, head } = await peek(response.body, ageMagic.length)
-    if (!startsWith(head, ageMagic)) return await save(file, all, encrypt, io.signal)
+    const { all, head } = await peek(response, ageMagic.length)
+    if (!startsWith(head, ageMagic)) return await save(file, all, encrypt, io)
     if (options.recipient !== undefined || options.passphraseFile !== undefined)
       throw new ConfigError([
         'the server already encrypts its backups (MARTILLO_BACKUP_RECIPIENT): give no key here',
       ])
-    return { bytes: await publishFile(file, all), encrypted: true }
+    return { bytes: await publishWithProgress(file, all, io), encrypted: true }
   } catch (cause) {
     if (cause instanceof ConfigError || (cause as NodeJS.ErrnoException).syscall !== undefined) throw cause
     const text = `the backup broke off, and no file was written (${describeError(cause)}); see the server's log`
     throw new BackupError(text, { cause })
+  } finally {
+    response.destroy()
   }
 }
 
 /** Checks the archive while it is written, because it may not be possible to decrypt it here afterwards. */
-async function save(
-  file: string,
-  archive: Bytes,
-  encrypt: Encrypt | undefined,
-  signal: AbortSignal,
-): Promise<Written> {
+async function save(file: string, archive: Bytes, encrypt: Encrypt | undefined, io: Io): Promise<Written> {
   let elsewhere: readonly string[] = []
   const checked = inspected(archive, (copy) =>
     readArchive(copy, async (entry) => {
-      signal.throwIfAborted()
+      io.signal.throwIfAborted()
       if (entry.name === headName)
         elsewhere = snapshotHead.parse(JSON.parse((await readEntry(entry)).toString())).elsewhere
     }),
   )
-  const bytes = await publishFile(file, encrypt?.(checked) ?? checked)
+  const bytes = await publishWithProgress(file, encrypt?.(checked) ?? checked, io)
   return { bytes, encrypted: encrypt !== undefined, elsewhere }
+}
+
+/** The size of a backup is known only at its end, so the progress has no total. */
+async function publishWithProgress(file: string, source: Bytes, io: Io): Promise<number> {
+  const progress = new ProgressLine(io)
+  const onProgress = (bytes: number): void => progress.show(() => `${Math.round(bytes / 1e6)} MB written`)
+  return await publishFile(file, counted(source, onProgress)).finally(() => progress.end())
 }
 
 export async function createKey(

@@ -5,7 +5,7 @@ import { mkdtemp, rm, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { buffer } from 'node:stream/consumers'
-import { type Io, printJson, printLine } from '../../clients/cli/index.ts'
+import { type Io, ProgressLine, printJson, printLine } from '../../clients/cli/index.ts'
 import { BackupError } from '../../deployment/backup/backup-error.ts'
 import { restoreContinuous } from '../../deployment/backup/continuous-restore.ts'
 import { describeRestored, writeDrillRecord } from '../../deployment/backup/drill-record.ts'
@@ -121,7 +121,8 @@ export async function verifyBackup(source: string, options: ReadOptions, io: Io)
 
 type Restore = (target: Pick<RestoreContext, 'folder' | 'node' | 'keepsPictures'>) => Promise<RestoreSummary>
 
-async function openSource(source: string, options: ReadOptions, { env, signal }: Io): Promise<Restore> {
+async function openSource(source: string, options: ReadOptions, io: Io): Promise<Restore> {
+  const { env, signal } = io
   const { at, prefix } = options
   const decrypter = await loadDecrypter(options)
   if (!isBucket(source)) {
@@ -130,7 +131,14 @@ async function openSource(source: string, options: ReadOptions, { env, signal }:
     if (!stats.isDirectory()) {
       if (at !== undefined || prefix !== undefined)
         throw new ConfigError([`--at and --prefix need a continuous backup, but ${source} is a single file`])
-      return (target) => restoreFile(source, { ...target, decrypter, signal })
+      const progress = new ProgressLine(io)
+      const onProgress = (bytes: number): void =>
+        progress.show(
+          () => `${Math.round(bytes / 1e6)} of ${Math.round(stats.size / 1e6)} MB read`,
+          Math.min(1, bytes / stats.size),
+        )
+      return (target) =>
+        restoreFile(source, { ...target, decrypter, signal }, onProgress).finally(() => progress.end())
     }
   }
   const atMs = at === undefined ? Number.POSITIVE_INFINITY : readTime(at)

@@ -49,6 +49,23 @@ describe('the archive', () => {
       await expect(unpack(Buffer.concat([archive, extra]))).rejects.toThrow()
   })
 
+  test('BACKUP3 compresses the state, stores pictures as they are, and opens only if it is whole', async () => {
+    const zeros = Buffer.alloc(1_000_000)
+    const picture = { ...fileEntry('data/pictures/a.jpg', zeros), isCompressed: true }
+    const archive = await buffer(writeArchive([fileEntry('state/000000', zeros), picture]))
+    expect(archive.length).toBeGreaterThan(0.9 * zeros.length)
+    expect(archive.length).toBeLessThan(1.2 * zeros.length)
+    expect(Object.values(await unpack(archive))).toEqual([String(zeros), String(zeros)])
+
+    const secondMemberAt = archive.indexOf(archive.subarray(0, 8), 1)
+    expect(secondMemberAt).toBeGreaterThan(0)
+    await expect(unpack(archive.subarray(0, secondMemberAt))).rejects.toThrow()
+    await readArchive(
+      Readable.from([archive.subarray(0, secondMemberAt), archive.subarray(secondMemberAt)]),
+      async () => undefined,
+    )
+  })
+
   test('is refused when a file was edited and the archive compressed again', async () => {
     const tar = gunzipSync(await buffer(writeArchive(entries())))
     tar.write('other', tar.indexOf('first key'))

@@ -3,9 +3,11 @@
  *
  * Gzip's checksum covers the bytes between the files as well, and its trailer shows that nothing was cut off. The list
  * detects a file that was edited, added or dropped when the archive was packed again.
+ *
+ * Files that are compressed already go into a gzip member that only stores them. Readers join the members (RFC 1952 §2.2).
  */
 import { createHash } from 'node:crypto'
-import { Readable, Transform, type Writable } from 'node:stream'
+import { PassThrough, Readable, Transform, type Writable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
 import { constants, createGunzip, createGzip } from 'node:zlib'
@@ -17,12 +19,16 @@ export const gzipMagic = '\x1f\x8b'
 const checksumsName = 'SHA256SUMS'
 /** Entries that are read into memory, such as the list of checksums, may have this size. */
 const bufferedBytesMax = 256 * 2 ** 20
+/** Each chunk of zlib's output costs a trip to the thread pool. */
+const zlibChunkBytes = 64 * 1024
 
 export interface ArchiveEntry {
   readonly name: string
   readonly size: number
   /** Absent for a directory. */
   readonly body?: Bytes
+  /** Compressing the body again would only cost time. */
+  readonly isCompressed?: boolean
 }
 
 export const fileEntry = (name: string, bytes: Uint8Array): ArchiveEntry => ({
@@ -42,24 +48,46 @@ export async function readEntry({ body, name, size }: ArchiveEntry): Promise<Buf
 /** Entries are read only as fast as the archive is. If the reader stops early, `entries` is closed. */
 export async function* writeArchive(entries: AsyncIterable<ArchiveEntry> | Iterable<ArchiveEntry>): Bytes {
   const tar = pack()
-  const gzip = createGzip({ level: constants.Z_BEST_SPEED })
   const stopped = new AbortController()
-  // Failures reach the reader through `gzip`.
-  const compressing = pipeline(tar as unknown as Readable, gzip).catch(() => undefined)
-  const filling = fill(tar, entries, stopped.signal).catch((error: Error) => gzip.destroy(error))
+  let level: number = constants.Z_BEST_SPEED
+  async function* chooseLevels(): AsyncGenerator<ArchiveEntry> {
+    for await (const entry of entries) {
+      level = entry.isCompressed ? constants.Z_NO_COMPRESSION : constants.Z_BEST_SPEED
+      yield entry
+    }
+  }
+
+  // Failures reach the reader through `packed`.
+  const packed = new PassThrough()
+  const packing = pipeline(tar as unknown as Readable, packed).catch(() => undefined)
+  const filling = fill(tar, chooseLevels(), stopped.signal).catch((error: Error) => packed.destroy(error))
   try {
-    yield* gzip
+    yield* compress(packed, () => level)
   } finally {
     stopped.abort()
-    await Promise.all([compressing, filling])
+    packed.destroy()
+    await Promise.all([packing, filling])
   }
 }
 
-async function fill(
-  tar: Pack,
-  entries: AsyncIterable<ArchiveEntry> | Iterable<ArchiveEntry>,
-  signal: AbortSignal,
-): Promise<void> {
+/** Starts a new gzip member whenever the level has changed. */
+async function* compress(source: Bytes, readLevel: () => number): Bytes {
+  const chunks = source[Symbol.asyncIterator]()
+  let next = await chunks.next()
+  async function* takeWhileLevelIs(level: number): Bytes {
+    for (; !next.done && readLevel() === level; next = await chunks.next()) yield next.value
+  }
+
+  while (!next.done) {
+    const level = readLevel()
+    const gzip = createGzip({ level, chunkSize: zlibChunkBytes })
+    // Failures reach the reader through `gzip`.
+    pipeline(takeWhileLevelIs(level), gzip).catch(() => undefined)
+    yield* gzip
+  }
+}
+
+async function fill(tar: Pack, entries: AsyncIterable<ArchiveEntry>, signal: AbortSignal): Promise<void> {
   const checksums: string[] = []
   const add = (name: string, size: number, body: Bytes): Promise<void> =>
     pipeline(body, tar.entry({ name, size, mode: 0o600 }) as unknown as Writable, { signal })
@@ -92,7 +120,7 @@ export async function readArchive(
   visit: (entry: ArchiveEntry) => Promise<void>,
 ): Promise<void> {
   const tar = extract()
-  const gunzip = createGunzip()
+  const gunzip = createGunzip({ chunkSize: zlibChunkBytes })
   let inputBytes = 0
   const counter = new Transform({
     transform(chunk: Buffer, _, done) {

@@ -32,7 +32,7 @@ import {
   type SnapshotHead,
   snapshotHead,
 } from './snapshot.ts'
-import { type Bytes, createFolder, peek, startsWith, streamOfFile } from './streams.ts'
+import { type Bytes, counted, createFolder, peek, startsWith, streamOfFile } from './streams.ts'
 
 const stateMagic = 'martillo backup '
 /** File systems commit concurrent syncs together, and PostgreSQL has thousands of files. */
@@ -122,10 +122,14 @@ export async function intoEmptyFolder<Result>(
   }
 }
 
-/** Restores an archive of `martillo backup`, or a file of `martillo state backup`. */
-export async function restoreFile(path: string, context: RestoreContext): Promise<RestoreSummary> {
+/** Restores an archive of `martillo backup`, or a file of `martillo state backup`. `onProgress` gets the bytes read so far. */
+export async function restoreFile(
+  path: string,
+  context: RestoreContext,
+  onProgress: (bytes: number) => void = () => undefined,
+): Promise<RestoreSummary> {
   return await blaming(path, async () => {
-    const unpacked = await unpackSnapshot(streamOfFile(path, context.signal), context)
+    const unpacked = await unpackSnapshot(counted(streamOfFile(path, context.signal), onProgress), context)
     return await summarize(context, unpacked, await loadState(context, () => unpacked.head?.version))
   })
 }

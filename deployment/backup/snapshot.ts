@@ -70,7 +70,7 @@ export async function* snapshotEntries(options: SnapshotOptions): AsyncGenerator
   if (picturesDir === undefined || continuous !== undefined) return
   for (const name of await listPictures(picturesDir)) {
     const bytes = await readFile(join(picturesDir, name)).catch(unlessAbsent)
-    if (bytes !== undefined) yield fileEntry(`data/pictures/${name}`, bytes)
+    if (bytes !== undefined) yield { ...fileEntry(`data/pictures/${name}`, bytes), isCompressed: true }
   }
 }
 

@@ -1,7 +1,10 @@
 /** Fetches the state of a cluster from the first of its nodes that has caught up. */
+import type { IncomingMessage } from 'node:http'
+import { text } from 'node:stream/consumers'
 import type { OutsideCalls } from '../../lib/runtime/outside-calls.ts'
 import { bytesPerSecondMin } from '../../lib/runtime/request-deadline.ts'
 import { BackupError, describeError } from './backup-error.ts'
+import { openDownload } from './open-download.ts'
 import type { Bytes } from './streams.ts'
 
 /** A node needs a few seconds at most to decide whether it has caught up. A frozen one never responds. */
@@ -26,11 +29,11 @@ export async function withNodeState<Result>(
     const request = new AbortController()
     const timer = setTimeout(() => request.abort(new Error('no response in time')), responseTimeoutMs)
     try {
-      const response = await fetch(new URL('/backup', url), { headers, signal: request.signal })
-      if (!response.ok || response.body === null)
-        throw new Error(`${response.status} ${(await response.text()).slice(0, 300)}`)
+      const response = await openDownload(new URL('/backup', url), { headers, signal: request.signal })
+      if (response.statusCode !== 200)
+        throw new Error(`${response.statusCode} ${(await text(response)).slice(0, 300)}`)
       clearTimeout(timer)
-      return await use(requireProgress(response.body, request))
+      return await use(requireProgress(response))
     } catch (error) {
       request.abort()
       const { name, syscall } = error as NodeJS.ErrnoException
@@ -60,21 +63,24 @@ export async function openWatchedState(nodes: StateNodes, outside: OutsideCalls)
   return watch(await outside.watch('backup download', opening))
 }
 
-/** Aborts the request if the body stalls or trickles. Only the time that its reader spends waiting counts. */
-function requireProgress(body: ReadableStream<Uint8Array>, request: AbortController): Bytes {
-  const reader = body.getReader()
+/** Fails if the body stalls or trickles. Only the time that its reader spends waiting counts. */
+async function* requireProgress(body: IncomingMessage): Bytes {
+  const startTimer = (ms: number) =>
+    setTimeout(() => body.destroy(new Error('the state stopped arriving')), ms)
   let allowedMs = stallMsMax
-  return new ReadableStream<Uint8Array>({
-    async pull(stream) {
-      const sinceMs = performance.now()
-      const timer = setTimeout(() => request.abort(new Error('the state stopped arriving')), allowedMs)
-      const { done, value } = await reader.read().finally(() => clearTimeout(timer))
-      if (done) return stream.close()
-
-      const earnedMs = (1_000 * value.length) / bytesPerSecondMin
+  let sinceMs = performance.now()
+  let timer = startTimer(allowedMs)
+  try {
+    for await (const chunk of body as Bytes) {
+      clearTimeout(timer)
+      const earnedMs = (1_000 * chunk.length) / bytesPerSecondMin
       allowedMs = Math.min(stallMsMax, allowedMs - (performance.now() - sinceMs) + earnedMs)
-      stream.enqueue(value)
-    },
-    cancel: (reason) => reader.cancel(reason),
-  })
+      yield chunk
+
+      sinceMs = performance.now()
+      timer = startTimer(allowedMs)
+    }
+  } finally {
+    clearTimeout(timer)
+  }
 }

@@ -132,3 +132,13 @@ async function renameExclusively(from: string, to: string): Promise<void> {
 export function unlessAbsent(error: NodeJS.ErrnoException): undefined {
   if (error.code !== 'ENOENT') throw error
 }
+
+/** Passes a stream on, and reports how many bytes have passed so far. */
+export async function* counted(source: Bytes, onProgress: (bytes: number) => void): Bytes {
+  let bytes = 0
+  for await (const chunk of source) {
+    bytes += chunk.length
+    onProgress(bytes)
+    yield chunk
+  }
+}
