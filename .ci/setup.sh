@@ -19,6 +19,7 @@ command -v curl >/dev/null || need+=(curl)
 command -v xz >/dev/null || need+=(xz-utils)
 command -v openssl >/dev/null || need+=(openssl)
 /usr/bin/python3 -c 'import websockets' 2>/dev/null || need+=(python3-websockets)
+/usr/bin/python3 -c 'import urllib3' 2>/dev/null || need+=(python3-urllib3)
 /usr/bin/python3 -c 'import ensurepip' 2>/dev/null || need+=(python3-venv)
 /usr/bin/python3 -c 'import mypy' 2>/dev/null || need+=(mypy)
 # The alert rules are tested with promtool, and one of them with a running Prometheus.

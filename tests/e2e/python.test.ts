@@ -1,11 +1,12 @@
 /**
  * An independent client, Debian's python3-websockets, bids over the JSON subprotocol
- * (tests/e2e/python_client.py), and our own Python client runs a sale. Skipped if python3-websockets is not installed.
+ * (tests/e2e/python_client.py), and our own Python client runs a sale. Skipped without python3-urllib3 and python3-websockets.
  */
-import { execFile, spawn } from 'node:child_process'
+import { execFile, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
+import { createServer as createTlsServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -14,8 +15,9 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { type House, hasTool, removeFolder, root, startHouse, temporaryFolder } from '../support/processes.ts'
 
 const python = '/usr/bin/python3'
-const here = hasTool('python3-websockets', python, ['-c', 'import websockets'])
+const here = hasTool('python3-urllib3 and python3-websockets', python, ['-c', 'import urllib3, websockets'])
 const hasMypy = hasTool('mypy', python, ['-c', 'import mypy'])
+const hasOpenssl = hasTool('openssl', 'openssl', ['version'])
 const dataDir = temporaryFolder()
 let house: House | undefined
 
@@ -72,6 +74,90 @@ for path in ("/once", "/always"):
   expect(stdout).toBe("{'ok': True}\nunreachable\n")
   expect(paths).toEqual(['/once', '/once', '/always', '/always'])
 })
+
+test.runIf(here)('CLIENT14 Python keeps its connection, and honours the proxy variables', async () => {
+  const requests: string[] = []
+  const ports = new Set<unknown>()
+  const server = createServer(({ headers, socket, url }, response) => {
+    requests.push(`${url} ${headers['proxy-authorization'] ?? 'direct'}`)
+    ports.add(socket.remotePort)
+    response.end('{}')
+  })
+  server.keepAliveTimeout = 0
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void server.close())
+
+  // The server is its own proxy, and a request for a proxy has the whole URL.
+  const host = `127.0.0.1:${(server.address() as AddressInfo).port}`
+  const program = `
+import asyncio
+from martillo import House
+asyncio.run(House("http://${host}").get("/read"))
+asyncio.run(House("http://${host}").post("/write", {}))`
+  const env = { PYTHONPATH: join(root, 'clients/python/src'), HTTP_PROXY: `http://ada:p%40ss@${host}` }
+  await promisify(execFile)(python, ['-c', program], { env })
+  await promisify(execFile)(python, ['-c', program], { env: { ...env, NO_PROXY: '127.0.0.1' } })
+
+  const login = `Basic ${btoa('ada:p@ss')}`
+  expect(requests).toEqual([
+    `http://${host}/read ${login}`,
+    `http://${host}/write ${login}`,
+    '/read direct',
+    '/write direct',
+  ])
+  expect(ports.size).toBe(2)
+})
+
+test.runIf(here)('CLIENT14 Python takes no connection that a router may have forgotten', async () => {
+  const server = createServer(({ socket }, response) => response.end(String(socket.remotePort)))
+  server.keepAliveTimeout = 0
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void server.close())
+
+  const program = `
+import asyncio, time
+from martillo import House
+house = House("http://127.0.0.1:${(server.address() as AddressInfo).port}")
+began_s = time.time()
+for passed_s in (0, 50, 300, 310):
+    time.time = lambda: began_s + passed_s
+    print(asyncio.run(house.get("/port")))`
+  const env = { PYTHONPATH: join(root, 'clients/python/src') }
+  const { stdout } = await promisify(execFile)(python, ['-c', program], { env })
+  const ports = stdout.trim().split('\n')
+  expect(ports.map((port) => ports.indexOf(port))).toEqual([0, 0, 2, 2])
+})
+
+test.runIf(here && hasOpenssl)(
+  'CLIENT14 Python trusts a private authority only if told to, and only for its names',
+  async () => {
+    const key = join(dataDir, 'key.pem')
+    const cert = join(dataDir, 'cert.pem')
+    const newKey = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', key]
+    const names = ['-subj', '/CN=test', '-addext', 'subjectAltName=IP:127.0.0.1']
+    execFileSync('openssl', ['req', '-x509', ...newKey, ...names, '-out', cert], { stdio: 'pipe' })
+    const server = createTlsServer({ key: readFileSync(key), cert: readFileSync(cert) }, (_, response) =>
+      response.end('{}'),
+    )
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    onTestFinished(() => void server.close())
+
+    const program = `
+import asyncio
+from martillo import ClientError, House
+for host in ("127.0.0.1", "localhost"):
+    try:
+        print(asyncio.run(House(f"https://{host}:${(server.address() as AddressInfo).port}").get("/")))
+    except ClientError as error:
+        print(error.code)`
+    const run = async (more: NodeJS.ProcessEnv) => {
+      const env = { PYTHONPATH: join(root, 'clients/python/src'), ...more }
+      return (await promisify(execFile)(python, ['-c', program], { env })).stdout
+    }
+    expect(await run({ SSL_CERT_FILE: cert })).toBe('{}\nunreachable\n')
+    expect(await run({})).toBe('unreachable\nunreachable\n')
+  },
+)
 
 test.runIf(here)('whole_sale.py gets from catalogue to statement with generated calls', async () => {
   const file = join(dataDir, 'statement.pdf')

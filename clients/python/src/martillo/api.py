@@ -63,7 +63,7 @@ class Api:
         """Opens a lot."""
         return cast(models.AuctionView, await self._house.request("POST", path_of("auctions", id, "open"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
-    async def reopen_lot(self, id: str, body: models.DirectLotRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.AuctionView:
+    async def reopen_lot(self, id: str, body: models.ReopenLotRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.AuctionView:
         """Reopens a lot that has ended, and voids its result."""
         return cast(models.AuctionView, await self._house.request("POST", path_of("auctions", id, "reopen"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
@@ -192,7 +192,7 @@ class Api:
         return cast(models.SaleChangeBody, await self._house.request("POST", path_of("sales", id, "close"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def reopen_sale(self, id: str, body: models.ReopenSaleRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.SaleChangeBody:
-        """Reopens the unpaid timed lots that closed recently, with their bids."""
+        """Reopens the timed lots that closed recently and whose results are untouched."""
         return cast(models.SaleChangeBody, await self._house.request("POST", path_of("sales", id, "reopen"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def copy_sale(self, id: str, body: models.CopySaleRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.CopySaleResponse:
@@ -496,7 +496,7 @@ class Api:
         return cast(models.ListSiteWebhooksResponse, await self._house.request("GET", path_of("marketplace", "webhooks"), result="json"))
 
     async def add_site_webhook(self, body: models.AddSiteWebhookRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.AddSiteWebhookResponse:
-        """Adds a webhook that receives later events of money or of lots, signed and in order."""
+        """Adds a webhook that gets later events of money or of lots, signed and in order within a sale."""
         return cast(models.AddSiteWebhookResponse, await self._house.request("POST", path_of("marketplace", "webhooks"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def remove_site_webhook(self, webhook_id: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.ListSiteWebhooksResponse:
@@ -847,9 +847,9 @@ class Api:
         """Exchanges the response of the identity provider for a token."""
         return cast(models.SignedIn, await self._house.request("POST", path_of("sign-in", "oidc", "finish"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
-    async def show_buyer(self, id: str, *, matches: Literal['true'] | None = None) -> models.BuyerProfile:
+    async def show_buyer(self, id: str, *, matches: Literal['true'] | None = None, erasure: Literal['true'] | None = None) -> models.BuyerProfile:
         """Shows a buyer's record; sellers see only the name and contact details of people in their sales."""
-        return cast(models.BuyerProfile, await self._house.request("GET", path_of("buyers", id), result="json", query={"matches": matches}))
+        return cast(models.BuyerProfile, await self._house.request("GET", path_of("buyers", id), result="json", query={"matches": matches, "erasure": erasure}))
 
     async def show_push_key(self) -> models.PushKey:
         """The key that browsers subscribe to web push with."""
@@ -920,7 +920,7 @@ class Api:
         return cast(models.SignInLink, await self._house.request("POST", path_of("sign-in", "device-links"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def invite_staff(self, body: models.InviteStaffRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.StaffInvited:
-        """Adds a member of staff and returns their one-time sign-in link."""
+        """Adds a member of staff and returns their one-time sign-in link. Inviting them again only makes a new link."""
         return cast(models.StaffInvited, await self._house.request("POST", path_of("staff"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def list_staff(self) -> models.StaffList:
@@ -1264,7 +1264,7 @@ class Api:
         return cast(models.BuyerRegistered, await self._house.request("POST", path_of("buyers"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def remove_buyer(self, id: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> None:
-        """Erases a buyer's name, interests and webhook; their bids remain."""
+        """Erases a buyer's details. Their bids remain, and so do the name and postal address on their invoices."""
         return cast(None, await self._house.request("DELETE", path_of("buyers", id), result="none", key=idempotency_key, headers=headers))
 
     async def list_endpoints(self, id: str) -> models.EndpointsBody:
@@ -1407,9 +1407,9 @@ class Api:
         """Proves that the ledger has only grown between two sizes (RFC 6962)."""
         return cast(models.ConsistencyBody, await self._house.request("GET", path_of("ledger", group, "consistency"), result="json", query={"from": from_, "to": to}))
 
-    async def read_audit(self, group: str, id: str, *, size: int, bidder: str | None = None, after: int | None = None, limit: int | None = None) -> models.AuditBody:
+    async def read_audit(self, group: str, id: str, *, size: int, bidder: str | None = None, after: int | None = None, before: int | None = None, acts: str | None = None, person: str | None = None, limit: int | None = None) -> models.AuditBody:
         """Events with proofs for an auction, sale, book, subject, order or request, or all audit events with house. Only auditors see private fields."""
-        return cast(models.AuditBody, await self._house.request("GET", path_of("ledger", group, "audit", id), result="json", query={"size": size, "bidder": bidder, "after": after, "limit": limit}))
+        return cast(models.AuditBody, await self._house.request("GET", path_of("ledger", group, "audit", id), result="json", query={"size": size, "bidder": bidder, "after": after, "before": before, "acts": acts, "person": person, "limit": limit}))
 
     async def show_receipt(self, id: str, *, seq: int, disclose: Literal['all', 'amount', 'party', 'none'] | None = None, versions: Literal['include', 'omit'] | None = None) -> str:
         """Proves a public event of an auction (c2sp.org/tlog-proof); bidders also get the private fields of their own bids."""

@@ -14,11 +14,11 @@ from concurrent.futures import Future
 from enum import IntEnum
 from http.client import HTTPException
 from typing import TypeVar
-from urllib.error import HTTPError
-from urllib.request import urlopen
+from urllib.request import Request
 
 from .addresses import Addresses
 from .bids import OVERDUE_S
+from .connections import send
 
 OWN_TIMEOUT_S = 2.0
 OTHER_TIMEOUT_S = 5.0
@@ -93,14 +93,13 @@ async def _probe(url: str, timeout_s: float) -> tuple[Health, str]:
 
 def _read_health(url: str, timeout_s: float) -> Health:
     """Sends no token, and checks the body, because the address may lead to something other than Martillo."""
-    try:
-        with urlopen(f"{url}/readyz", timeout=timeout_s) as response:
-            if json.load(response).get("status") != "ready":
-                return Health.SILENT
-            return Health.UNREADY if "Cut-Off" in response.headers else Health.READY
-    except HTTPError as refusal:
-        with refusal:
-            return Health.UNREADY if json.load(refusal).get("code") == "unavailable" else Health.SILENT
+    status, text, headers = send(Request(f"{url}/readyz"), timeout_s, is_repeatable=False)
+    body = json.loads(text)
+    if status != 200:
+        return Health.UNREADY if body.get("code") == "unavailable" else Health.SILENT
+    if body.get("status") != "ready":
+        return Health.SILENT
+    return Health.UNREADY if "Cut-Off" in headers else Health.READY
 
 
 def run_detached(call: Callable[[], Result]) -> asyncio.Future[Result]:

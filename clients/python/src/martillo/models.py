@@ -251,6 +251,12 @@ DirectLotRequest = TypedDict("DirectLotRequest", {
     "reason": "NotRequired[str]",
 })
 
+ReopenLotRequest = TypedDict("ReopenLotRequest", {
+    "expect": "NotRequired[_ManageAuctionRequest_expect]",
+    "reason": "NotRequired[str]",
+    "override": "NotRequired[list[Literal['collected', 'shipping', 'lost', 'paid', 'discounted', 'written_off', 'cancelled', 'corrected', 'resold', 'offered', 'settled']]]",
+})
+
 SetAskingBidRequest = TypedDict("SetAskingBidRequest", {
     "amount": "int",
     "expect": "NotRequired[_ManageAuctionRequest_expect]",
@@ -321,12 +327,20 @@ WrittenBid = TypedDict("WrittenBid", {
     "at": "int",
 })
 
+_DeskBody_reopening = TypedDict("_DeskBody_reopening", {
+    "hammerTotal": "int",
+    "isInvoiced": "bool",
+    "hasPayment": "bool",
+    "laterWork": "list[Literal['collected', 'shipping', 'lost', 'paid', 'discounted', 'written_off', 'cancelled', 'corrected', 'resold', 'offered', 'settled']]",
+})
+
 DeskBody = TypedDict("DeskBody", {
     "auction": "AuctionView",
     "reserve": "NotRequired[int]",
     "current": "NotRequired[_DeskBody_current]",
     "writtenBids": "list[WrittenBid]",
     "soldBelowReserve": "NotRequired[Literal[True]]",
+    "reopening": "NotRequired[_DeskBody_reopening]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
@@ -844,6 +858,7 @@ _CatalogueBody_lots = TypedDict("_CatalogueBody_lots", {
     "lotFee": "NotRequired[int]",
     "related": "NotRequired[list[str]]",
     "private": "NotRequired[dict[str, str]]",
+    "keptConsignorId": "NotRequired[str]",
     "version": "int",
     "status": "Literal['scheduled', 'open', 'paused', 'sold', 'passed', 'cancelled']",
     "hasBids": "bool",
@@ -892,6 +907,7 @@ StaffTermsBody = TypedDict("StaffTermsBody", {
     "lotFee": "NotRequired[int]",
     "related": "NotRequired[list[str]]",
     "private": "NotRequired[dict[str, str]]",
+    "keptConsignorId": "NotRequired[str]",
     "version": "int",
     "status": "Literal['scheduled', 'open', 'paused', 'sold', 'passed', 'cancelled']",
     "hasBids": "bool",
@@ -1111,6 +1127,7 @@ PurchaseBody = TypedDict("PurchaseBody", {
     "email": "NotRequired[str]",
     "phone": "NotRequired[str]",
     "postalAddress": "NotRequired[str]",
+    "isErased": "NotRequired[Literal[True]]",
     "payerId": "NotRequired[str]",
     "payeeId": "NotRequired[str]",
     "consignorId": "NotRequired[str]",
@@ -1131,6 +1148,7 @@ PurchaseBody = TypedDict("PurchaseBody", {
     "status": "NotRequired[Literal['live', 'void']]",
     "voidedAt": "NotRequired[int]",
     "voidReason": "NotRequired[str]",
+    "reopenedAfterCollection": "NotRequired[Literal[True]]",
     "replaces": "NotRequired[str]",
     "invoiceId": "NotRequired[str]",
     "prepaid": "NotRequired[Literal[True]]",
@@ -1162,6 +1180,7 @@ PurchaseRecord = TypedDict("PurchaseRecord", {
     "email": "NotRequired[str]",
     "phone": "NotRequired[str]",
     "postalAddress": "NotRequired[str]",
+    "isErased": "NotRequired[Literal[True]]",
     "payerId": "str",
     "payeeId": "str",
     "consignorId": "NotRequired[str]",
@@ -1182,6 +1201,7 @@ PurchaseRecord = TypedDict("PurchaseRecord", {
     "status": "Literal['live', 'void']",
     "voidedAt": "NotRequired[int]",
     "voidReason": "NotRequired[str]",
+    "reopenedAfterCollection": "NotRequired[Literal[True]]",
     "replaces": "NotRequired[str]",
     "invoiceId": "NotRequired[str]",
     "prepaid": "NotRequired[Literal[True]]",
@@ -1201,7 +1221,13 @@ BlockBidderRequest = TypedDict("BlockBidderRequest", {
     "bidderId": "str",
     "blocked": "NotRequired[bool]",
     "reason": "NotRequired[str]",
+    "asId": "NotRequired[bool]",
     "dryRun": "NotRequired[bool]",
+})
+
+_BlockBody_matched = TypedDict("_BlockBody_matched", {
+    "id": "str",
+    "name": "NotRequired[str]",
 })
 
 _PreviewActResponse_items = TypedDict("_PreviewActResponse_items", {
@@ -1238,6 +1264,7 @@ PreviewActResponse = TypedDict("PreviewActResponse", {
 
 BlockBody = TypedDict("BlockBody", {
     "bidderId": "str",
+    "matched": "NotRequired[_BlockBody_matched]",
     "blocked": "bool",
     "preview": "NotRequired[PreviewActResponse]",
     "ignoredFields": "NotRequired[list[str]]",
@@ -1250,6 +1277,7 @@ _BlocksBody_blocked = TypedDict("_BlocksBody_blocked", {
     "phone": "NotRequired[str]",
     "since": "int",
     "reason": "NotRequired[str]",
+    "hasNoRecord": "NotRequired[Literal[True]]",
 })
 
 BlocksBody = TypedDict("BlocksBody", {
@@ -1822,6 +1850,11 @@ _StatementBody_revision = TypedDict("_StatementBody_revision", {
     "changes": "list[_StatementBody_revision_changes]",
 })
 
+_StatementBody_repricing = TypedDict("_StatementBody_repricing", {
+    "terms": "_ShowPlatformFeeResponse_fee1",
+    "commission": "int",
+})
+
 _StatementBody_lots_tax = TypedDict("_StatementBody_lots_tax", {
     "basisPoints": "float",
     "amount": "int",
@@ -1836,11 +1869,15 @@ _StatementBody_lots = TypedDict("_StatementBody_lots", {
     "quantity": "NotRequired[int]",
     "price": "int",
     "commission": "int",
+    "terms": "NotRequired[_ShowPlatformFeeResponse_fee1]",
+    "commissionByTerms": "NotRequired[int]",
+    "namesOther": "NotRequired[Literal[True]]",
     "tax": "NotRequired[_StatementBody_lots_tax]",
     "isMarginScheme": "NotRequired[Literal[True]]",
     "isPaid": "bool",
     "payment": "NotRequired[Literal['unpaid', 'paid', 'credited', 'written_off', 'lost']]",
     "outcome": "NotRequired[Literal['withdrawn', 'returned', 'carried']]",
+    "isPending": "NotRequired[Literal[True]]",
 })
 
 _StatementBody_expenses = TypedDict("_StatementBody_expenses", {
@@ -1876,6 +1913,7 @@ StatementBody = TypedDict("StatementBody", {
     "code": "NotRequired[str]",
     "currency": "str",
     "terms": "NotRequired[_ShowPlatformFeeResponse_fee1]",
+    "repricing": "NotRequired[_StatementBody_repricing]",
     "lots": "list[_StatementBody_lots]",
     "expenses": "list[_StatementBody_expenses]",
     "payouts": "list[_StatementBody_payouts]",
@@ -1957,6 +1995,7 @@ ConsignorBody = TypedDict("ConsignorBody", {
 
 ConsignorsBody = TypedDict("ConsignorsBody", {
     "consignors": "list[ConsignorBody]",
+    "refusesNew": "NotRequired[Literal[True]]",
 })
 
 AddConsignorRequest = TypedDict("AddConsignorRequest", {
@@ -2023,6 +2062,7 @@ PayoutRecordedBody = TypedDict("PayoutRecordedBody", {
     "code": "NotRequired[str]",
     "currency": "str",
     "terms": "NotRequired[_ShowPlatformFeeResponse_fee1]",
+    "repricing": "NotRequired[_StatementBody_repricing]",
     "lots": "list[_StatementBody_lots]",
     "expenses": "list[_StatementBody_expenses]",
     "payouts": "list[_StatementBody_payouts]",
@@ -2721,11 +2761,25 @@ _ListDebtorsResponse_inCredit = TypedDict("_ListDebtorsResponse_inCredit", {
     "phone": "NotRequired[str]",
 })
 
+_ListDebtorsResponse_uninvoicedItems = TypedDict("_ListDebtorsResponse_uninvoicedItems", {
+    "personId": "str",
+    "name": "NotRequired[str]",
+    "email": "NotRequired[str]",
+    "phone": "NotRequired[str]",
+    "bookId": "str",
+    "title": "str",
+    "currency": "str",
+    "amount": "int",
+    "soldAt": "int",
+})
+
 ListDebtorsResponse = TypedDict("ListDebtorsResponse", {
     "debtors": "list[_ListDebtorsResponse_debtors]",
     "totals": "list[_ListDebtorsResponse_totals]",
     "inCredit": "list[_ListDebtorsResponse_inCredit]",
     "deposits": "NotRequired[list[_CheckoutBody_deposits]]",
+    "uninvoicedItems": "NotRequired[list[_ListDebtorsResponse_uninvoicedItems]]",
+    "hasEarlierItems": "NotRequired[Literal[True]]",
 })
 
 _ShowCustomerAccountResponse_balances = TypedDict("_ShowCustomerAccountResponse_balances", {
@@ -3409,6 +3463,11 @@ _BuyerProfile_matches = TypedDict("_BuyerProfile_matches", {
     "multiplier": "NotRequired[int]",
 })
 
+_BuyerProfile_erasure = TypedDict("_BuyerProfile_erasure", {
+    "invoicesUntil": "NotRequired[int]",
+    "hasUnpaid": "bool",
+})
+
 BuyerProfile = TypedDict("BuyerProfile", {
     "id": "str",
     "name": "str",
@@ -3429,6 +3488,7 @@ BuyerProfile = TypedDict("BuyerProfile", {
     "textReply": "NotRequired[_InvoicesIssuedBody_unreached_textReply]",
     "textConsent": "NotRequired[_InvoicesIssuedBody_unreached_textConsent]",
     "matches": "NotRequired[list[_BuyerProfile_matches]]",
+    "erasure": "NotRequired[_BuyerProfile_erasure]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
@@ -4028,18 +4088,20 @@ StaffSetUp = TypedDict("StaffSetUp", {
 _ListSaleStaffResponse_staff = TypedDict("_ListSaleStaffResponse_staff", {
     "id": "str",
     "name": "NotRequired[str]",
-    "jobs": "list[Literal['manager', 'clerk', 'cashier', 'door']]",
+    "jobs": "list[Literal['manager', 'clerk', 'cashier', 'door', 'cataloguer']]",
     "isAuctioneer": "bool",
 })
 
 ListSaleStaffResponse = TypedDict("ListSaleStaffResponse", {
     "staff": "list[_ListSaleStaffResponse_staff]",
     "available": "list[_StaffSetUp_staff]",
+    "matched": "NotRequired[_BlockBody_matched]",
     "ignoredFields": "NotRequired[list[str]]",
 })
 
 SetSaleStaffRequest = TypedDict("SetSaleStaffRequest", {
-    "jobs": "list[Literal['manager', 'clerk', 'cashier', 'door']]",
+    "jobs": "list[Literal['manager', 'clerk', 'cashier', 'door', 'cataloguer']]",
+    "dryRun": "NotRequired[bool]",
 })
 
 _ListSaleHistoryResponse_entries_amounts = TypedDict("_ListSaleHistoryResponse_entries_amounts", {
@@ -4063,6 +4125,7 @@ _ListSaleHistoryResponse_entries = TypedDict("_ListSaleHistoryResponse_entries",
     "fields": "NotRequired[list[str]]",
     "amounts": "NotRequired[list[_ListSaleHistoryResponse_entries_amounts]]",
     "personName": "NotRequired[str]",
+    "isPersonErased": "NotRequired[Literal[True]]",
     "reason": "NotRequired[str]",
 })
 
@@ -4161,6 +4224,7 @@ _BuyerExportBody_purchases2 = TypedDict("_BuyerExportBody_purchases2", {
     "email": "NotRequired[str]",
     "phone": "NotRequired[str]",
     "postalAddress": "NotRequired[str]",
+    "isErased": "NotRequired[Literal[True]]",
     "payerId": "NotRequired[str]",
     "payeeId": "NotRequired[str]",
     "consignorId": "NotRequired[str]",
@@ -4181,6 +4245,7 @@ _BuyerExportBody_purchases2 = TypedDict("_BuyerExportBody_purchases2", {
     "status": "NotRequired[Literal['live', 'void']]",
     "voidedAt": "NotRequired[int]",
     "voidReason": "NotRequired[str]",
+    "reopenedAfterCollection": "NotRequired[Literal[True]]",
     "replaces": "NotRequired[str]",
     "invoiceId": "NotRequired[str]",
     "prepaid": "NotRequired[Literal[True]]",
@@ -4760,6 +4825,7 @@ SaleTotalsBody = TypedDict("SaleTotalsBody", {
     "testPayments": "NotRequired[int]",
     "writtenOff": "NotRequired[int]",
     "outstanding": "int",
+    "debts": "NotRequired[int]",
     "unsettled": "NotRequired[_ShowSaleFiguresResponse_unsettled]",
     "commission": "int",
     "incomplete": "int",
@@ -5203,11 +5269,14 @@ RevokeTokensRequest = TypedDict("RevokeTokensRequest", {
     "outsideSubject": "NotRequired[str]",
     "issuedUntil": "NotRequired[int]",
     "reason": "NotRequired[str]",
+    "asId": "NotRequired[bool]",
+    "dryRun": "NotRequired[bool]",
 })
 
 TokensRevoked = TypedDict("TokensRevoked", {
     "subject": "NotRequired[str]",
-    "revoked": "Literal[True]",
+    "matched": "NotRequired[_BlockBody_matched]",
+    "revoked": "bool",
     "siteWebhooks": "NotRequired[list[_StaffSetUp_siteWebhooks]]",
     "ignoredFields": "NotRequired[list[str]]",
 })
@@ -6036,10 +6105,29 @@ _AuditBody_related = TypedDict("_AuditBody_related", {
     "bidder": "NotRequired[str]",
 })
 
+_AuditBody_names_people = TypedDict("_AuditBody_names_people", {
+    "id": "str",
+    "name": "NotRequired[str]",
+    "isErased": "NotRequired[Literal[True]]",
+})
+
+_AuditBody_names_sales = TypedDict("_AuditBody_names_sales", {
+    "ids": "list[str]",
+    "title": "NotRequired[str]",
+    "currency": "str",
+})
+
+_AuditBody_names = TypedDict("_AuditBody_names", {
+    "people": "list[_AuditBody_names_people]",
+    "sales": "list[_AuditBody_names_sales]",
+})
+
 AuditBody = TypedDict("AuditBody", {
     "entries": "list[_StatementProofBody_settlement]",
     "related": "list[_AuditBody_related]",
     "next": "NotRequired[int]",
+    "names": "NotRequired[_AuditBody_names]",
+    "lines": "NotRequired[dict[str, str]]",
 })
 
 _OutcomeBody_lost = TypedDict("_OutcomeBody_lost", {

@@ -1,0 +1,126 @@
+"""Sends one HTTP request over a connection that is kept for the next. All clients of a process share the connections.
+
+Proxies and trusted certificates come from the environment, as for `urllib`. Source: docs/internals/spec.md CLIENT14.
+"""
+
+from __future__ import annotations
+
+import os
+import ssl
+import time
+from collections.abc import Mapping
+from functools import cache, lru_cache
+from http.client import HTTPException
+from typing import Any, NamedTuple
+from urllib.parse import unquote, urlsplit
+from urllib.request import Request, getproxies, proxy_bypass
+
+import urllib3
+from urllib3.util.ssl_ import create_urllib3_context
+
+# Further concurrent requests to one server open connections that are not kept.
+KEPT_CONNECTIONS_MAX = 64
+SERVERS_MAX = 32
+# Routers forget a connection after a few idle minutes and tell neither side, so a request on it would hang.
+KEPT_S_MAX = 60
+
+# The callers decide what is sent again, because only they know whether that is safe.
+_ONLY_REDIRECTS = urllib3.Retry(
+    connect=False, read=False, other=0, redirect=10, raise_on_redirect=False, respect_retry_after_header=False
+)
+
+# This is the wall clock's time, because the monotonic clock stands still while a computer sleeps.
+_kept_since_s = 0.0
+
+
+class Response(NamedTuple):
+    status: int
+    body: bytes
+    headers: Mapping[str, str]
+
+
+def send(request: Request, timeout_s: float, *, is_repeatable: bool) -> Response:
+    """Blocks until the whole response has arrived. Raises `OSError` or `HTTPException` if it does not.
+
+    A server may close an idle connection just as a request leaves on it. So a request that cannot be sent again only
+    takes a connection that was opened within the same second, which no server closes yet.
+    """
+    method = request.get_method()
+    origin = (request.type, request.host)
+    if not 0 <= time.time() - _kept_since_s < KEPT_S_MAX:
+        _forget_connections()
+
+    try:
+        pool = _find_kept_pool(*origin) if is_repeatable else _find_recent_pool(*origin, int(time.monotonic()))
+        response = pool.urlopen(
+            method,
+            request.full_url,
+            body=request.data,
+            headers=dict(request.header_items()),
+            timeout=timeout_s,
+            retries=_ONLY_REDIRECTS,
+            redirect=method == "GET",
+        )
+    except urllib3.exceptions.HTTPError as error:
+        # The other connections have probably broken too, and a retry must not take one of them.
+        _forget_connections()
+        raise _find_cause(error) from None
+    return Response(response.status, response.data, response.headers)
+
+
+def _create_pool(scheme: str, host: str) -> urllib3.PoolManager:
+    options: dict[str, Any] = {"maxsize": KEPT_CONNECTIONS_MAX}
+    if scheme == "https":
+        options["ssl_context"] = _load_certificates(ssl.get_default_verify_paths())
+        # Debian's build would otherwise add the system's roots, and read them again for each connection.
+        options["ca_certs"] = None
+
+    proxy = getproxies().get(scheme)
+    if proxy is None or proxy_bypass(host):
+        return urllib3.PoolManager(**options)
+
+    address = urlsplit(proxy if "://" in proxy else f"http://{proxy}")
+    login, _, proxy_host = address.netloc.rpartition("@")
+    headers = urllib3.make_headers(proxy_basic_auth=unquote(login) or None)
+    return urllib3.ProxyManager(f"{address.scheme}://{proxy_host}", proxy_headers=headers, **options)
+
+
+@lru_cache(SERVERS_MAX)
+def _find_kept_pool(scheme: str, host: str) -> urllib3.PoolManager:
+    return _create_pool(scheme, host)
+
+
+@lru_cache(1)
+def _find_recent_pool(scheme: str, host: str, _second: int) -> urllib3.PoolManager:
+    return _create_pool(scheme, host)
+
+
+@cache
+def _load_certificates(_paths: ssl.DefaultVerifyPaths) -> ssl.SSLContext:
+    """Reading the root certificates costs as much as a hundred requests, so it happens once for each set of paths."""
+    context = create_urllib3_context()
+    context.load_default_certs()
+    # A private authority may name its server only in the certificate's subject.
+    context.hostname_checks_common_name = True
+    return context
+
+
+def _forget_connections() -> None:
+    """Requests in flight go on. A pool's connections close when the last of its requests has ended."""
+    global _kept_since_s
+    _find_kept_pool.cache_clear()
+    _find_recent_pool.cache_clear()
+    _kept_since_s = time.time()
+
+
+def _find_cause(error: Exception) -> Exception:
+    """Finds the standard library's error behind one of urllib3."""
+    cause: BaseException | None = error
+    while cause is not None and not isinstance(cause, (OSError, HTTPException)):
+        cause = cause.__cause__ or cause.__context__
+    return cause or OSError(str(error))
+
+
+# Two processes that share a connection would read each other's responses. Windows cannot fork.
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_forget_connections)
