@@ -37,6 +37,24 @@ export const outcomeBody = z.strictObject({
 })
 export type OutcomeBody = z.infer<typeof outcomeBody>
 
+const auditNames = z.strictObject({
+  people: list(
+    z.strictObject({
+      id: z.string(),
+      name: z.string().exactOptional(),
+      isErased: z.literal(true).exactOptional(),
+    }),
+  ).describe('All invited staff, and for an operator also the other people on this page'),
+  sales: list(
+    z.strictObject({
+      ids: texts.describe('The ids on this page that belong to the sale or standalone auction'),
+      title: z.string().exactOptional(),
+      currency,
+    }),
+  ),
+})
+export type AuditNames = z.infer<typeof auditNames>
+
 /** 200 of GET /ledger/:group/audit/:id. */
 export const auditBody = z.strictObject({
   entries: list(z.strictObject({ index: count, leaf: z.string(), secrets: texts, proof: texts })),
@@ -44,6 +62,13 @@ export const auditBody = z.strictObject({
     'Auctions in this timeline: the lots of a sale, the auctions of a bidder, or the auction of an order',
   ),
   next: count.exactOptional(),
+  names: auditNames.exactOptional().describe("With `before`: today's names. They are not part of the proof"),
+  lines: z
+    .record(z.string(), z.string())
+    .exactOptional()
+    .describe(
+      'With `before`, on the first page of group 0: each act in English, by its name, or by its name and mark',
+    ),
 })
 export type AuditBody = z.infer<typeof auditBody>
 

@@ -9,13 +9,12 @@
  * A bundle has exactly one valid encoding, so changing any byte makes its line fail.
  * Source: docs/internals/spec.md LEDGER9.
  */
-import { lastOf } from '../values/built-ins.ts'
 import { type Policy, type SignedCheckpoint, verifyCheckpoint } from './checkpoint.ts'
-import { type Entry, type OpenedEntry, verifyEntry } from './entry.ts'
+import { type Entry, EntryVerifier, type OpenedEntry } from './entry.ts'
 import {
   base64,
-  concat,
   fromJson,
+  hashText,
   invalid,
   isTexts,
   type Primitives,
@@ -27,6 +26,9 @@ import type { Promised } from './promised.ts'
 import type { VerifiedStatement } from './statement.ts'
 
 export const bundleHeader = '{"format":"martillo.bundle.v1"}'
+
+export const formatEntry = ({ index, leaf, secrets, proof }: Entry): string =>
+  JSON.stringify({ index, leaf, secrets, proof })
 
 /** Formats the lines that follow the header, without line endings. */
 export class BundleWriter {
@@ -47,10 +49,15 @@ export class BundleWriter {
     return JSON.stringify({ checkpoint, sha256: base64(this.#sha256(utf8(checkpoint))) })
   }
 
-  entry({ index, leaf, secrets, proof }: Entry): string {
-    this.#digest = this.#sha256(concat(this.#digest, utf8(leaf)))
+  entry(entry: Entry): string {
+    this.count(entry)
+    return formatEntry(entry)
+  }
+
+  /** Takes the place of `entry` for a line that is formatted already. */
+  count({ leaf }: Entry): void {
+    this.#digest = hashText(this.#sha256, leaf, this.#digest)
     this.#count += 1
-    return JSON.stringify({ index, leaf, secrets, proof })
   }
 
   end(): string {
@@ -78,6 +85,7 @@ export async function verifyBundle(
   const writer = new BundleWriter(crypto.sha256)
   const checkpoints: SignedCheckpoint[] = []
   const entries: OpenedEntry[] = []
+  let verifier: EntryVerifier | undefined
   let number = 0
   let lastIndex = -1
   let isOver = false
@@ -89,6 +97,7 @@ export async function verifyBundle(
       if (checkpoints.some(({ origin }) => origin === signed.origin))
         invalid('a ledger has a second checkpoint')
       checkpoints.push(signed)
+      verifier = new EntryVerifier(crypto.sha256, signed)
       lastIndex = -1
       return writer.checkpoint(checkpoint)
     }
@@ -96,8 +105,8 @@ export async function verifyBundle(
       isOver = true
       return writer.end()
     }
-    const head = lastOf(checkpoints) ?? invalid('an entry comes before its checkpoint')
-    entries.push(verifyEntry(crypto.sha256, head, { index, leaf, secrets, proof }))
+    if (verifier === undefined) invalid('an entry comes before its checkpoint')
+    entries.push(verifier.verify({ index, leaf, secrets, proof }))
     if (index <= lastIndex) invalid(`leaf ${index} is out of order`)
     lastIndex = index
     return writer.entry({ index, leaf, secrets, proof })

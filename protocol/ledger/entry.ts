@@ -7,18 +7,20 @@
  * Invariant: every field of a verified event is in its leaf, or in a secret whose hash is in its leaf.
  * Source: c2sp.org/tlog-proof; docs/guides/ledger.md; docs/internals/spec.md LEDGER3, LEDGER7.
  */
-import { isIncluded, leafHash, type TreeHead } from './merkle.ts'
+import { leafHash, type TreeHead } from './merkle.ts'
 import {
   base64,
   fromBase64,
   fromDecimal,
   fromJson,
   fromUtf8,
+  hashText,
   invalid,
   isTexts,
   type Sha256,
   utf8,
 } from './primitives.ts'
+import { ProofChecker } from './proof-checker.ts'
 
 export interface Entry {
   /** The leaf's index in the tree. */
@@ -53,20 +55,34 @@ export function openEntry(sha256: Sha256, { leaf, secrets }: Pick<Entry, 'leaf' 
   if (!isEvent || !Number.isSafeInteger(position) || !isTexts(hashes)) invalid('the leaf is not an event')
   const withheld = new Set(hashes)
   const disclosed = secrets.flatMap((secret) => {
-    if (!withheld.delete(base64(sha256(utf8(secret))))) invalid('a secret does not belong to this event')
+    if (!withheld.delete(base64(hashText(sha256, secret)))) invalid('a secret does not belong to this event')
     return Object.entries(Object(Object(fromJson(secret, 'a secret'))[1]))
   })
   if (disclosed.some(([name]) => name in event)) invalid('a secret repeats a field of its event')
   return { position, event: { ...event, ...Object.fromEntries(disclosed) }, withheld: withheld.size }
 }
 
-/** Throws `ProofError` unless the tree has this entry. */
-export function verifyEntry(sha256: Sha256, head: TreeHead, entry: Entry): OpenedEntry {
-  const proof = entry.proof.map((hash) => fromBase64(hash, 'a hash of the proof'))
-  const leaf = { index: entry.index, hash: leafHash(sha256, utf8(entry.leaf)) }
-  if (!isIncluded(sha256, head, leaf, proof)) invalid(`leaf ${entry.index} is not in the signed ledger`)
-  return openEntry(sha256, entry)
+/** Verifies entries of one tree. It is quickest when they come in the order of their indexes. */
+export class EntryVerifier {
+  readonly sha256: Sha256
+  readonly #checker: ProofChecker
+
+  constructor(sha256: Sha256, head: TreeHead) {
+    this.sha256 = sha256
+    this.#checker = new ProofChecker(sha256, head)
+  }
+
+  /** Throws `ProofError` unless the tree has this entry. */
+  verify(entry: Entry): OpenedEntry {
+    if (!this.#checker.isIncluded(entry.index, leafHash(this.sha256, entry.leaf), entry.proof))
+      invalid(`leaf ${entry.index} is not in the signed ledger`)
+    return openEntry(this.sha256, entry)
+  }
 }
+
+/** Throws `ProofError` unless the tree has this entry. */
+export const verifyEntry = (sha256: Sha256, head: TreeHead, entry: Entry): OpenedEntry =>
+  new EntryVerifier(sha256, head).verify(entry)
 
 export const receiptFormat = 'c2sp.org/tlog-proof@v1'
 

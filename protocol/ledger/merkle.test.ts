@@ -4,7 +4,9 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { sha256 } from '../../lib/runtime/signatures.ts'
 import { sharedFile } from '../../tests/support/processes.ts'
-import { isConsistent, isIncluded } from './merkle.ts'
+import { isConsistent } from './merkle.ts'
+import { base64 } from './primitives.ts'
+import { ProofChecker } from './proof-checker.ts'
 
 const folder = sharedFile('merkle-proofs')
 const bytes = (text: string | null): Uint8Array => Buffer.from(text ?? '', 'base64')
@@ -21,11 +23,10 @@ else
       const proof = (one.proof ?? []).map(bytes)
       const holds =
         'leafIdx' in one
-          ? isIncluded(
-              sha256,
-              { size: one.treeSize, root: bytes(one.root) },
-              { index: one.leafIdx, hash: bytes(one.leafHash) },
-              proof,
+          ? new ProofChecker(sha256, { size: one.treeSize, root: bytes(one.root) }).isIncluded(
+              one.leafIdx,
+              bytes(one.leafHash),
+              proof.map(base64),
             )
           : isConsistent(
               sha256,

@@ -5,7 +5,7 @@
  * same list how many hashes to expect and on which side each belongs.
  * Invariant: sizes and indexes may be any safe integer; nothing here uses 32-bit arithmetic. Source: RFC 6962 §2.1.
  */
-import { areEqual, concat, type Sha256 } from './primitives.ts'
+import { areEqual, hashText, type Sha256 } from './primitives.ts'
 
 export const hashBytes = 32
 /** A tile has 2^8 hashes (c2sp.org/tlog-tiles). */
@@ -22,10 +22,17 @@ export interface Span {
   readonly to: number
 }
 
-export const leafHash = (sha256: Sha256, leaf: Uint8Array): Uint8Array => sha256(concat([0], leaf))
+export const leafHash = (sha256: Sha256, leaf: string): Uint8Array => hashText(sha256, leaf, [0])
 
-export const nodeHash = (sha256: Sha256, left: Uint8Array, right: Uint8Array): Uint8Array =>
-  sha256(concat([1], left, right))
+/** Allocating the input of each hash would cost more than hashing it. */
+const nodeInput = new Uint8Array(1 + 2 * hashBytes).fill(1)
+
+/** Both children must have `hashBytes` bytes. */
+export function nodeHash(sha256: Sha256, left: Uint8Array, right: Uint8Array): Uint8Array {
+  nodeInput.set(left, 1)
+  nodeInput.set(right, 1 + hashBytes)
+  return sha256(nodeInput)
+}
 
 /** Where the right child of a subtree with two or more leaves begins. */
 export function splitOf({ from, to }: Span): number {
@@ -42,10 +49,10 @@ function descend(size: number, index: number, isGoal: (span: Span) => boolean) {
     const split = splitOf(goal)
     const left = { from: goal.from, to: split }
     const right = { from: split, to: goal.to }
-    siblings.unshift(index < split ? right : left)
+    siblings.push(index < split ? right : left)
     goal = index < split ? left : right
   }
-  return { goal, siblings }
+  return { goal, siblings: siblings.reverse() }
 }
 
 /** The subtrees whose hashes prove a leaf; 0 ≤ index < size. */
@@ -60,29 +67,11 @@ export function consistencySpans(oldSize: number, size: number): readonly Span[]
   return goal.from === 0 ? siblings : [goal, ...siblings]
 }
 
-const isIndexIn = (index: number, size: number): boolean =>
+export const isIndexIn = (index: number, size: number): boolean =>
   Number.isSafeInteger(index) && Number.isSafeInteger(size) && index >= 0 && index < size
 
 const fits = (proof: readonly Uint8Array[], spans: readonly Span[]): boolean =>
   proof.length === spans.length && proof.every(({ length }) => length === hashBytes)
-
-/** Whether the tree has a leaf with this hash at this index. */
-export function isIncluded(
-  sha256: Sha256,
-  head: TreeHead,
-  leaf: { readonly index: number; readonly hash: Uint8Array },
-  proof: readonly Uint8Array[],
-): boolean {
-  if (!isIndexIn(leaf.index, head.size) || leaf.hash.length !== hashBytes) return false
-  const spans = inclusionSpans(leaf.index, head.size)
-  if (!fits(proof, spans)) return false
-  let root = leaf.hash
-  for (const [at, { from }] of spans.entries()) {
-    const sibling = proof[at] as Uint8Array
-    root = from > leaf.index ? nodeHash(sha256, root, sibling) : nodeHash(sha256, sibling, root)
-  }
-  return areEqual(root, head.root)
-}
 
 /** Whether `head` begins with all leaves of `old`. An empty tree proves nothing, and is refused. */
 export function isConsistent(
@@ -93,7 +82,7 @@ export function isConsistent(
 ): boolean {
   if (!isIndexIn(old.size - 1, head.size)) return false
   const spans = consistencySpans(old.size, head.size)
-  if (!fits(proof, spans)) return false
+  if (!fits(proof, spans) || (spans.length > 0 && old.root.length !== hashBytes)) return false
   let oldRoot = old.root
   let root = old.root
   for (const [at, { to }] of spans.entries()) {

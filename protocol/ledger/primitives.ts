@@ -9,7 +9,10 @@ import { readJson } from '../socket/json.ts'
 // Node and browsers have these, but this folder is compiled without the types of either.
 declare function atob(text: string): string
 declare function btoa(text: string): string
-declare const TextEncoder: new () => { encode(text: string): Uint8Array }
+declare const TextEncoder: new () => {
+  encode(text: string): Uint8Array
+  encodeInto(text: string, bytes: Uint8Array): { readonly read: number; readonly written: number }
+}
 declare const TextDecoder: new () => { decode(bytes: Uint8Array): string }
 
 export type Sha256 = (bytes: Uint8Array) => Uint8Array
@@ -38,6 +41,17 @@ const encoder = new TextEncoder()
 
 export const utf8 = (text: string): Uint8Array => encoder.encode(text)
 export const fromUtf8 = (bytes: Uint8Array): string => new TextDecoder().decode(bytes)
+
+/** Allocating the input of each hash would cost more than hashing it, so most texts share this one. */
+const textInput = new Uint8Array(8_192)
+
+/** The hash of `prefix`, followed by the text in UTF-8. */
+export function hashText(sha256: Sha256, text: string, prefix: ArrayLike<number> = []): Uint8Array {
+  const { read, written } = encoder.encodeInto(text, textInput.subarray(prefix.length))
+  if (read < text.length) return sha256(concat(prefix, utf8(text)))
+  textInput.set(prefix)
+  return sha256(textInput.subarray(0, prefix.length + written))
+}
 
 export function base64(bytes: Uint8Array): string {
   let text = ''

@@ -113,7 +113,8 @@ export class Ledger implements LedgerReader {
   }
 
   #hashesOf(spans: readonly Span[]): readonly string[] {
-    return spans.map((span) => Buffer.from(this.current().hashOf(span)).toString('base64'))
+    const tree = this.current()
+    return spans.map((span) => Buffer.from(tree.hashOf(span)).toString('base64'))
   }
 }
 

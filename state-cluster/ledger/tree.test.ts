@@ -1,13 +1,9 @@
 import { expect, it } from 'vitest'
 import { sha256 } from '../../lib/runtime/signatures.ts'
 import type { GroupId } from '../../protocol/ids.ts'
-import {
-  consistencySpans,
-  inclusionSpans,
-  isConsistent,
-  isIncluded,
-  nodeHash,
-} from '../../protocol/ledger/merkle.ts'
+import { consistencySpans, inclusionSpans, isConsistent, nodeHash } from '../../protocol/ledger/merkle.ts'
+import { base64 } from '../../protocol/ledger/primitives.ts'
+import { ProofChecker } from '../../protocol/ledger/proof-checker.ts'
 import { removalsAfter } from '../storage/history-end.ts'
 import { encodeBytes, eventsRange } from '../storage/layout.ts'
 import { MemoryDisk } from '../storage/memory-store.ts'
@@ -50,11 +46,10 @@ it('LEDGER2: roots and proofs hold at the edges of blocks, tiles and levels, wit
       const leaf = { index: old.size - 1, hash: leaves[old.size - 1] as Buffer }
       expect(tree.hashOf({ from: 0, to: old.size })).toEqual(old.root)
       expect(
-        isIncluded(
-          sha256,
-          head,
-          leaf,
-          inclusionSpans(leaf.index, size).map((span) => tree.hashOf(span)),
+        new ProofChecker(sha256, head).isIncluded(
+          leaf.index,
+          leaf.hash,
+          inclusionSpans(leaf.index, size).map((span) => base64(tree.hashOf(span))),
         ),
       ).toBe(true)
       expect(

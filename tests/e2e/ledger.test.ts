@@ -131,7 +131,7 @@ test('LEDGER7: anybody gets a receipt, its bidder alone the secrets, and the pub
   const { checkpoint, entry } = readReceipt(await receipt('nobody'))
   const ledger = `/ledger/${readCheckpoint(checkpoint).checkpoint.origin.at(-1)}`
   const tile = await (await fetch(`${url}${ledger}/tile/0/000.p/${entry.index + 1}`)).arrayBuffer()
-  expect(Buffer.from(tile).subarray(-32)).toEqual(leafHash(sha256, Buffer.from(entry.leaf)))
+  expect(Buffer.from(tile).subarray(-32)).toEqual(leafHash(sha256, entry.leaf))
   for (const path of [
     '/tile/0/000',
     '/tile/9/000.p/1',

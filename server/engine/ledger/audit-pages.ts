@@ -29,41 +29,39 @@ export interface AuditQuery {
 /** Rejects with `ClusterError`. */
 export async function auditPage(reader: Reader, query: AuditQuery) {
   const { after, bidder, groupId, id, isAuction, limit, upTo } = query
-  const kinds = isAuction
-    ? (['auction', 'dossier'] as const)
-    : id === 'house'
-      ? (['house'] as const)
-      : (['trail', 'account', 'sale', 'book', 'conditions'] as const)
   const all: PlacedEvent[] = []
-  for (const kind of kinds) {
-    const page = await reader.read(reads.stream, {
-      groupId,
-      kind,
-      key: kind === 'house' ? '' : id,
-      after,
-      limit,
-    })
+  for (const stream of listStreams(query)) {
+    const page = await reader.read(reads.stream, { groupId, ...stream, after, limit })
     all.push(...(page?.events ?? []).filter(({ position }) => position <= upTo))
   }
   const taken = all.sort((a, b) => a.position - b.position).slice(0, limit)
   const events: PlacedEvent[] = []
   for (const placed of taken) {
-    const { event } = placed
-    if (bidder !== undefined && bidderOf(event) !== bidder) continue
-    if (!('actAt' in event)) events.push(placed)
-    else {
-      const acts = await reader.read(reads.stream, {
-        groupId,
-        kind: 'house',
-        key: '',
-        after: event.actAt - 1,
-        limit: 1,
-      })
-      events.push(...(acts?.events ?? []))
-    }
+    if (bidder !== undefined && bidderOf(placed.event) !== bidder) continue
+    events.push(...(await followPointer(reader, groupId, placed)))
   }
-  const related = kinds[0] === 'trail' ? events.flatMap(({ event }) => relatedBy(id, event)) : []
+  const related = id === 'house' || isAuction ? [] : events.flatMap(({ event }) => relatedBy(id, event))
   return { events, related, next: taken.length === limit ? taken.at(-1)?.position : undefined }
+}
+
+export function listStreams({ id, isAuction }: AuditQuery) {
+  if (!isAuction && id === 'house') return [{ kind: 'house', key: '' } as const]
+  const kinds = isAuction
+    ? (['auction', 'dossier'] as const)
+    : (['trail', 'account', 'sale', 'book', 'conditions'] as const)
+  return kinds.map((kind) => ({ kind, key: id }))
+}
+
+/** Dossiers and trails only point to audit events. Any other event is returned as it is. */
+export async function followPointer(
+  reader: Reader,
+  groupId: GroupId,
+  placed: PlacedEvent,
+): Promise<readonly PlacedEvent[]> {
+  const { event } = placed
+  if (!('actAt' in event)) return [placed]
+  const place = { groupId, kind: 'house', key: '', after: event.actAt - 1, limit: 1 } as const
+  return (await reader.read(reads.stream, place))?.events ?? []
 }
 
 export function bidderOf(event: StreamEvent): SubjectId | undefined {
@@ -71,7 +69,7 @@ export function bidderOf(event: StreamEvent): SubjectId | undefined {
   return event.type === 'bid_unsealed' || event.type === 'maximum_lowered' ? event.bidderId : undefined
 }
 
-function relatedBy(id: string, event: StreamEvent): Related {
+export function relatedBy(id: string, event: StreamEvent): Related {
   if ('auctionId' in event) return [{ id: event.auctionId, bidder: id }]
   if (event.type !== 'act_done' || event.object === undefined) return []
   if (lotOfId(event.object as AuctionId)?.saleId === id) return [{ id: event.object }]

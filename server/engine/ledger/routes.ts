@@ -6,13 +6,21 @@
  * AUDIT2.
  */
 
+import { sha256 } from '../../../lib/runtime/signatures.ts'
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import { type AuctionId, type GroupId, isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
-import type { AuditBody, BuyerDataBody, LedgerBody, OutcomeBody } from '../../../protocol/ledger/answers.ts'
+import type {
+  AuditBody,
+  AuditNames,
+  BuyerDataBody,
+  LedgerBody,
+  OutcomeBody,
+} from '../../../protocol/ledger/answers.ts'
 import { type EarlierSigners, writePolicy } from '../../../protocol/ledger/checkpoint.ts'
-import { type Entry, writeReceipt } from '../../../protocol/ledger/entry.ts'
+import { type Entry, openEntry, writeReceipt } from '../../../protocol/ledger/entry.ts'
 import { tileWidth } from '../../../protocol/ledger/merkle.ts'
 import { attachVersions } from '../../../protocol/ledger/promised.ts'
+import { auditLines } from '../../../protocol/operations/audit-lines.ts'
 import type { ledgerOperations } from '../../../protocol/operations/ledger.ts'
 import { type Cluster, type PlacedEvent, reads } from '../../../state-cluster/engine.ts'
 import { may } from '../access/policy.ts'
@@ -22,14 +30,19 @@ import { identityOf } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
 import type { FindOrderDesk, PastSigners } from '../server-options.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
-import { auditPage, bidderOf, ledBy } from './audit-pages.ts'
+import { type AuditQuery, auditPage, bidderOf, ledBy } from './audit-pages.ts'
+import { type AuditDirectory, readNewestEvents } from './newest-events.ts'
 import { notFound, type Prover } from './prover.ts'
 import { findBoundVersions, readConditions, readLotVersions } from './version-pages.ts'
+
+/** The fields of events whose ids get names. */
+const namedFields = ['actor', 'auctionId', 'bidderId', 'home', 'object', 'person', 'saleId', 'sellerId']
 
 export interface LedgerContext {
   readonly cluster: Cluster
   readonly orderDesk?: FindOrderDesk
   readonly listSigners?: () => readonly PastSigners[]
+  readonly auditDirectory?: AuditDirectory | undefined
 }
 
 export function ledgerHandlers(
@@ -152,18 +165,17 @@ class LedgerRoutes {
   async audit(call: Call<HttpQueryOf<'audit'>>): Promise<HttpAnswer> {
     const groupId = this.#groupOf(call)
     const id = idOf(call)
-    const { after, bidder, limit, size } = call.query
+    const { after, before, bidder, limit, size } = call.query
     const { base } = await this.#prover.ledgerOf(groupId)
     const auction = await this.#prover.cluster.read(reads.auction, { auctionId: id as AuctionId })
     const isAuction = auction !== undefined
     const range = { after: Math.max(after, base), upTo: base + size, limit }
-    const { events, next, related } = await auditPage(this.#prover.cluster, {
-      groupId,
-      id,
-      isAuction,
-      bidder,
-      ...range,
-    })
+    const query = { groupId, id, isAuction, bidder, ...range }
+    const { events, next, related } =
+      before === undefined
+        ? await auditPage(this.#prover.cluster, query)
+        : await this.#readBefore(call, query, { base, before })
+
     const ofAuditor = isOver(auction) ? 'all' : 'party'
     const entries = await this.#prover.prove(
       groupId,
@@ -171,12 +183,42 @@ class LedgerRoutes {
       may(call.identity, 'people.manage') ? events : await this.#withoutOpenOffers(events),
       may(call.identity, 'secrets.read') ? ofAuditor : 'none',
     )
-    const more = !isAuction && after === 0 && groupId === 0 ? await this.#auctionsOf(id) : []
+
+    const isFirstPage = groupId === 0 && (before === undefined ? after === 0 : before >= size)
+    const more = !isAuction && isFirstPage ? await this.#auctionsOf(id) : []
     return jsonAnswer(200, {
       entries,
       related: [...related, ...more],
       ...(next !== undefined && { next }),
+      ...(before !== undefined && { names: await this.#readNames(call, entries) }),
+      ...(before !== undefined && isFirstPage && { lines: Object.fromEntries(auditLines) }),
     } satisfies AuditBody)
+  }
+
+  /** `before` and `next` are indexes of leaves, because a client does not know the ledger's first position. */
+  async #readBefore(
+    call: Call<HttpQueryOf<'audit'>>,
+    query: AuditQuery,
+    { base, before }: { readonly base: number; readonly before: number },
+  ) {
+    const { acts, person } = call.query
+    const page = await readNewestEvents(this.#prover.cluster, {
+      ...query,
+      upTo: Math.min(query.upTo, base + before),
+      signedUpTo: query.upTo,
+      acts: acts?.split(','),
+      personIds: person && ((await this.#context.auditDirectory?.listIds(call, person)) ?? [person]),
+    })
+    return { ...page, next: page.next === undefined ? undefined : page.next - base }
+  }
+
+  /** Only disclosed fields are read, so that a name reveals no secret. */
+  async #readNames(call: Call, entries: readonly Entry[]): Promise<AuditNames> {
+    const ids = entries.flatMap((entry) => {
+      const { event } = openEntry(sha256, entry)
+      return namedFields.map((name) => event[name]).filter((id) => typeof id === 'string')
+    })
+    return (await this.#context.auditDirectory?.readNames(call, ids)) ?? { people: [], sales: [] }
   }
 
   /** Leaves out the bids of ranked auctions that are not over. Their leaves hold the amount in the clear (RANK4). */
