@@ -54,6 +54,10 @@ export const buyerQuery = z.object({
     .literal('true', { error: 'must be true' })
     .exactOptional()
     .describe("Adds the latest auctions that match the buyer's interests"),
+  erasure: z
+    .literal('true', { error: 'must be true' })
+    .exactOptional()
+    .describe('For the buyer and operators: adds what an erasure would leave'),
 })
 
 const match = z.strictObject({

@@ -90,13 +90,16 @@ export function matchWords(search: string): (text: SearchText) => boolean {
   return (text) => (lot !== undefined && text.lot === lot) || words.every((isIn) => isIn(text))
 }
 
-/** Gives 0 to the lot whose number was searched for, 1 to a lot with the whole words, and 2 to any other. */
+/** How well a lot matches: by its number, by whole words, or by parts of words. A lower rank comes first. */
+export const matchRanks = { number: 0, wholeWords: 1, parts: 2 } as const
+
+/** Gives one of `matchRanks` to a text that matches the search. */
 export function rankMatch(search: string): (text: SearchText) => number {
   const lot = readWantedLot(search)
   const hasWholeWords = matchWholeWords(search)
   return (text) => {
-    if (lot !== undefined && text.lot === lot) return 0
-    return hasWholeWords(text) ? 1 : 2
+    if (lot !== undefined && text.lot === lot) return matchRanks.number
+    return hasWholeWords(text) ? matchRanks.wholeWords : matchRanks.parts
   }
 }
 

@@ -14,6 +14,7 @@ import { notificationKind } from '../auctions/notifications.ts'
 import { organisationSettings } from '../office/organisation.ts'
 import { roles, serverFrames, streamEvent } from '../socket/server-frames.ts'
 import { count, increments, instantMs, list, siteUserId, subjectId } from '../values/fields.ts'
+import { matchedPerson } from '../values/named-person.ts'
 import { forEver } from './http-bodies.ts'
 import { webhooksToCheck } from './webhooks-to-check.ts'
 
@@ -68,7 +69,8 @@ export type EndpointsBody = z.infer<typeof endpointsBody>
 /** 200 of POST /tokens/revoke. */
 export const tokensRevoked = z.strictObject({
   subject: subjectId.exactOptional().describe('Absent if the revocation applies to all subjects'),
-  revoked: z.literal(true),
+  matched: matchedPerson,
+  revoked: z.boolean().describe('`false` only for a dry run'),
   siteWebhooks: webhooksToCheck,
 })
 export type TokensRevokedBody = z.infer<typeof tokensRevoked>

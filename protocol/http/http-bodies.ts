@@ -34,6 +34,7 @@ import { signInBodies } from '../office/sign-in.ts'
 import { textBodies } from '../office/texts.ts'
 import { memberBodies } from '../operating/members.ts'
 import { reportRun } from '../operating/reports.ts'
+import { laterWorkKinds } from '../sales/later-work.ts'
 import { liveBodies } from '../sales/live-sales.ts'
 import { removableSaleTerms, saleBodies } from '../sales/sale-terms.ts'
 import { readJson } from '../socket/json.ts'
@@ -62,6 +63,7 @@ import {
   siteUserId,
   tags,
 } from '../values/fields.ts'
+import { asId, matchOnly } from '../values/named-person.ts'
 import { isVisibleText, withoutLayout } from '../values/visible-text.ts'
 import { findIgnoredFields } from './ignored-fields.ts'
 import type { ProblemCode } from './problems.ts'
@@ -237,13 +239,24 @@ export const httpBodies = {
       .exactOptional()
       .describe('`false` unblocks the bidder'),
     reason,
+    asId,
     dryRun: z
       .boolean({ error: 'must be true or false' })
       .exactOptional()
       .describe('Only reports what a block would leave'),
   }),
-  /** POST /auctions/:id/open, /reopen, /retract-bid */
+  /** POST /auctions/:id/open, /retract-bid */
   directLot: z.object({ expect, reason }),
+  /** POST /auctions/:id/reopen */
+  reopenLot: z.object({
+    expect,
+    reason,
+    override: z
+      .array(z.enum(laterWorkKinds, { error: `must be one of ${laterWorkKinds.join(', ')}` }))
+      .max(laterWorkKinds.length)
+      .exactOptional()
+      .describe('The later work on the result that is to be undone. A refusal names what is missing here'),
+  }),
   /** POST /auctions/:id/asking-bid */
   setAskingBid: z.object({ amount, expect, reason }),
   ...liveBodies,
@@ -371,6 +384,8 @@ export const httpBodies = {
       outsideSubject: z.string({ error: 'must be text' }).exactOptional(),
       issuedUntil: integer(0, limits.timestampMsMax, 'milliseconds').exactOptional(),
       reason,
+      asId,
+      dryRun: matchOnly,
     })
     .describe(
       'Revokes the tokens of one subject, of one identity-provider subject, or of everyone, that were ' +

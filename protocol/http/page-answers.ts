@@ -18,7 +18,7 @@ export const pictureStored = z.strictObject({
 export type PictureStoredBody = z.infer<typeof pictureStored>
 
 /** The names of the features that the pages must be able to do without. Only those that the last release lacks belong here. */
-export type PageFeature = never
+export type PageFeature = 'kept_results' | 'named_acts'
 
 export const signInMethods = z.strictObject({
   registration: z.boolean().describe('Whether anyone may register as a buyer'),
@@ -79,6 +79,17 @@ export const buyerProfile = z.strictObject({
     .describe('The webhook that a revocation paused. Register with it again to resume it'),
   ...contactDetails,
   matches: buyerMatches,
+  erasure: z
+    .strictObject({
+      invoicesUntil: instantMs
+        .exactOptional()
+        .describe(
+          'Issued invoices keep the name and postal address until this time. Absent if none has them',
+        ),
+      hasUnpaid: z.boolean().describe('The name and all contact details would stay until a debt is settled'),
+    })
+    .exactOptional()
+    .describe('What an erasure would leave, if the query asks for it'),
 })
 export type BuyerProfileBody = z.infer<typeof buyerProfile>
 

@@ -45,7 +45,7 @@ export const salePermissions = {
 } as const
 
 /** The jobs that a member of staff can have in a sale. */
-export const saleJobs = ['manager', 'clerk', 'cashier', 'door'] as const
+export const saleJobs = ['manager', 'clerk', 'cashier', 'door', 'cataloguer'] as const
 export type SaleJob = (typeof saleJobs)[number]
 
 const staff = ['seller', 'operator'] as const

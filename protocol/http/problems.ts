@@ -28,6 +28,7 @@ const edgeProblems = {
   not_found: { status: 404, title: 'There is nothing at this path' },
   method_not_allowed: { status: 405, title: 'This method is not allowed for this path' },
   likely_duplicate: { status: 409, title: 'This person may already be registered' },
+  several_match: { status: 409, title: 'More than one person matches' },
   bidders_reconnecting: { status: 409, title: 'Online bidders are reconnecting after a server has failed' },
   cards_off: { status: 409, title: 'Card payments are not set up' },
   card_refused: { status: 409, title: 'This cannot be done by card' },

@@ -44,7 +44,7 @@ export const holdReasons: Readonly<Record<LotHold, string>> = {
   disputed: "a payment of the lot's buyer is disputed",
   shipping: 'the shipping is not paid',
   staff: 'staff have put the lot on hold',
-  address: "the buyer's address has changed since the lot was packed",
+  address: "the buyer's address has changed since packing began",
 }
 
 /** What an order that has not ended waits for. `person`: staff must decide something. */

@@ -2,6 +2,7 @@
 import { z } from 'zod'
 import { saleJobs } from '../http/permissions.ts'
 import { currency, instantMs, list, subjectId } from '../values/fields.ts'
+import { matchedPerson } from '../values/named-person.ts'
 import { actDetails } from './act-details.ts'
 
 export const jobs = z
@@ -22,6 +23,7 @@ export const saleStaffBody = z.strictObject({
   available: list(z.strictObject({ id: subjectId, name: z.string() })).describe(
     'Invited staff without a job here. Empty unless the caller may give jobs, and is an operator or invited too',
   ),
+  matched: matchedPerson,
 })
 export type SaleStaffBody = z.infer<typeof saleStaffBody>
 
@@ -40,6 +42,7 @@ const historyEntry = z.strictObject({
   invoice: z.string().exactOptional().describe("The invoice's number"),
   ...shownDetails,
   personName: z.string().exactOptional(),
+  isPersonErased: z.literal(true).exactOptional(),
   reason: z.string().exactOptional(),
 })
 export type HistoryEntry = z.infer<typeof historyEntry>

@@ -38,11 +38,7 @@ export type ShownTextCause = keyof typeof shownTextCauses
 export const isGeneralCause = (cause: TextCause): boolean =>
   ['credentials', 'sender', 'unregistered', 'trial', 'unavailable', 'daily_limit'].includes(cause)
 
-/** Whether a text that a carrier failed to deliver may arrive at another attempt. */
-export const isPassingCause = (cause: TextCause): boolean =>
-  ['unavailable', 'unreachable', 'expired'].includes(cause)
-
-/** The delay before each further copy of such a text. Every copy costs money, so there are few. */
+/** The delay before each further copy of a text that a carrier failed to deliver. Every copy costs money, so there are few. */
 export const resendDelaysMs = [15_000, 60_000, 600_000, 3 * 3_600_000]
 
 export const textIdLength = 64

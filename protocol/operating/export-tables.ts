@@ -38,8 +38,8 @@ const bills = {
 const units = { multiplier: 'number?' } as const
 
 export const exportTables = {
-  /** `buyer` is the winner, who is the payee in a reverse auction. */
-  sales: { ...deal, ...purchase },
+  /** `buyer` is the winner, who is the payee in a reverse auction. `title` is null if neither the lot nor its purchase is stored. */
+  sales: { ...deal, ...purchase, title: 'string?' },
   bills,
   /** The rows of `bills`, and then those whose `what` is `allowance`: a credit or discount on a lot, in negative amounts, or its end. */
   charges: bills,

@@ -21,6 +21,10 @@ import { decided, type Operation } from './operation.ts'
 
 const everybody = ['bidder', 'seller', 'operator'] as const
 
+/** Packers confirm a changed address by sending `packed` again, with its version. */
+const readOrderMark = ({ addressVersion, status }: Readonly<Record<string, unknown>>): string =>
+  addressVersion === undefined ? String(status) : 'address'
+
 export const afterSaleOperations = {
   listSaleOrders: {
     method: 'GET',
@@ -68,7 +72,7 @@ export const afterSaleOperations = {
       home: 'response.auctionId',
       reason: 'body.reason',
       mark: {
-        name: 'body.status',
+        read: readOrderMark,
         lines: {
           paid: 'Marked an order as paid',
           packed: 'Marked an order as packed',
@@ -76,7 +80,8 @@ export const afterSaleOperations = {
           failed: 'Marked an order as failed',
           returned: 'Marked an order as back in stock',
           refunded: 'Marked an order as refunded',
-        } satisfies Record<OrderMark, string>,
+          address: 'Confirmed a parcel’s new address',
+        } satisfies Record<OrderMark | 'address', string>,
       },
     }),
     body: 'markOrder',
@@ -98,9 +103,13 @@ export const afterSaleOperations = {
       amounts: 'order',
       concerns: ['response.buyerId'],
       mark: {
-        name: 'body.status',
+        read: readOrderMark,
         orders: 'response.orders',
-        lines: { packed: 'Marked orders as packed', delivered: 'Marked orders as delivered' },
+        lines: {
+          packed: 'Marked orders as packed',
+          delivered: 'Marked orders as delivered',
+          address: 'Confirmed a parcel’s new address',
+        },
       },
     }),
     body: 'markOrders',

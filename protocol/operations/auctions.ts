@@ -119,7 +119,7 @@ export const auctionOperations = {
         edit_draft_lot: 'Edited a lot',
         correct_value: 'Corrected a lot’s value',
       },
-      { ...plain, amounts: 'lot-commission' },
+      { ...plain, amounts: 'lot' },
     ),
     refusals: [...manageRefusals, 'terms_locked', 'reason_required', 'auction_exists'],
   },
@@ -181,9 +181,10 @@ export const auctionOperations = {
     audit: byCommand({ open_lot: 'Opened a lot' }, plain),
   },
   reopenLot: {
-    ...direct('/auctions/:id/reopen', 'directLot', 'Reopens a lot that has ended, and voids its result'),
+    ...direct('/auctions/:id/reopen', 'reopenLot', 'Reopens a lot that has ended, and voids its result'),
     resource: 'auction',
     permission: 'bids.enter',
+    fieldPermissions: { override: 'purchases.correct' },
     audit: byCommand({ reopen_lot: 'Reopened a lot' }, { ...plain, voids: 'purchases-of-lot' }),
   },
   retractBid: {

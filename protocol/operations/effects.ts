@@ -9,12 +9,21 @@ export type FieldName = `${'path' | 'body' | 'response'}.${string}`
 
 /** The amounts that an audit event records, before and after. Bids and reserves are never among them. */
 export type AmountsKind =
-  /** The sale's premium, tax rate and fee. */
+  /** The sale's premium, tax rate and fee, and its other settings. */
   | 'charges'
+  /** The sale's goal and whether it asks for donations. */
+  | 'giving'
+  /** The appeal that the response describes. */
+  | 'appeal'
+  | 'platform-fee'
+  /** An independent seller's name, and whether the house vouches for them. */
+  | 'seller'
+  /** The settings of mail, texts, cards and the backup. */
+  | 'setup'
   /** The deposit and limit of the person concerned. */
   | 'paddle'
-  /** The lot's price and commission, if the request sets its private fields, which name its consignor. */
-  | 'lot-commission'
+  /** A lot's terms. Also its price and commission, if the request sets its private fields, which name its consignor. */
+  | 'lot'
   /** The purchase, pledge, item, extra line or payment problem that the last parameter of the path names. */
   | 'named-record'
   /** The same, for the record that the request creates. */
@@ -69,9 +78,9 @@ export interface Effects {
   readonly mark?: MarkEffect
 }
 
-/** A mark on orders. The event's `fields` get the mark, followed by the numbers of the orders' lots. */
+/** Tells apart the things that one operation does. The event's `fields` get the mark, followed by the numbers of any orders' lots. */
 interface MarkEffect {
-  readonly name: FieldName
+  readonly read: (body: Readonly<Record<string, unknown>>) => string
   /** History's line for each mark. The operation's own line remains for events that name no mark. */
   readonly lines: Readonly<Record<string, string>>
   /** The list of marked orders. Default: the response is the one order. */

@@ -47,6 +47,7 @@ export const invoiceOperations = {
     summary: 'Issues an invoice to each buyer for everything that is not invoiced yet',
     resource: 'book',
     permission: 'invoices.issue',
+    target: { field: 'bidderId', among: 'buyers', ifUnmatched: 'ignore' },
     audit: byDispatcher('Issued invoices', {
       ...plain,
       concerns: ['body.bidderId'],
@@ -73,6 +74,7 @@ export const invoiceOperations = {
     resource: 'book',
     permission: 'invoices.issue',
     personFields: ['bidderId'],
+    target: { field: 'bidderId', among: 'buyers', ifUnmatched: 'ignore' },
     audit: byDispatcher('Issued invoices', {
       ...plain,
       concerns: ['body.bidderId'],

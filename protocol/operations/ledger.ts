@@ -143,6 +143,7 @@ export const ledgerOperations = {
     permission: 'people.manage',
     allowsOwn: true,
     link: 'none',
+    target: { field: 'id', among: 'buyers', ifUnmatched: 'refuse' },
     audit: byDispatcher(outsideSales, ofOwner),
     status: 200,
     answer: buyerDataBody,

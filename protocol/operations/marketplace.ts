@@ -40,7 +40,7 @@ export const marketplaceOperations = {
     summary: 'Sets or removes the platform fee, for auctions and sales that have sold nothing yet',
     body: 'setPlatformFee',
     answer: platformFeeBody,
-    audit: byDispatcher(outsideSales, plain),
+    audit: byDispatcher(outsideSales, { ...plain, amounts: 'platform-fee' }),
   },
   listSellers: {
     ...readingOwn,
@@ -56,7 +56,7 @@ export const marketplaceOperations = {
       'Enters an independent seller, which is final, changes the name on their statements, or vouches for them',
     body: 'saveSeller',
     answer: sellerBody,
-    audit: byDispatcher(outsideSales, { ...plain, concerns: ['response.id'] }),
+    audit: byDispatcher(outsideSales, { ...plain, concerns: ['response.id'], amounts: 'seller' }),
   },
   listSellerStatements: {
     ...readingOwn,
@@ -86,7 +86,7 @@ export const marketplaceOperations = {
   addSiteWebhook: {
     ...changing,
     path: '/marketplace/webhooks',
-    summary: 'Adds a webhook that receives later events of money or of lots, signed and in order',
+    summary: 'Adds a webhook that gets later events of money or of lots, signed and in order within a sale',
     body: 'addSiteWebhook',
     status: 201,
     answer: siteWebhookBody,

@@ -47,6 +47,20 @@ export type ResourceKind =
   /** The same, but a refusal is a 404. */
   | 'person-billing'
 
+/** The person on whom staff act. The dispatcher accepts an e-mail address, a phone number or a full name in place of their id. */
+export interface PersonTarget {
+  /** A parameter of the path, or else a field of the body. */
+  readonly field: string
+  readonly among: 'buyers' | 'erased' | 'blocks' | 'staff' | 'sale-staff' | 'everybody'
+  /**
+   * What happens if nobody matches:
+   * - `refuse`: the response is `not_found`.
+   * - `ignore`: the same, except that an id succeeds without an audit event, so that a site can remove a user who never came.
+   * - `proceed`: the handler gets the text as an id, because a token needs no record.
+   */
+  readonly ifUnmatched: 'refuse' | 'ignore' | 'proceed'
+}
+
 /** A link's token has only the role `bidder`, so every operation that such a token can reach declares its scope. */
 export type Operation = Definition &
   (
@@ -95,6 +109,7 @@ interface Definition {
   readonly body?: HttpBodyName
   /** The fields of the body, and the parameters of the path, in which staff name a person. The rules and the handler get the id that a merge has kept. */
   readonly personFields?: readonly string[]
+  readonly target?: PersonTarget
   /** Without any of these fields, the write applies to everybody or everything. An unknown field is then refused, as it may be one of them. */
   readonly appliesToAllWithout?: readonly string[]
   /** Instead of `body`: the request is a file of one of these media types, of at most `uploadBytesMax`. */
@@ -207,6 +222,7 @@ export function problemsOf({
   permission,
   refusals = [],
   resource,
+  target,
 }: Operation): readonly ProblemCode[] {
   const isForBidders = allow?.length === 1 && allow[0] === 'bidder'
   const ofRole = isForBidders ? 'not_a_bidder' : 'role_missing'
@@ -218,6 +234,7 @@ export function problemsOf({
       // A token from a clerk's link gets `role_missing` outside its sale.
       ...(allow === undefined ? [] : (['token_missing', 'role_missing', ofRole] as const)),
       ...(permission in salePermissions && resource !== 'none' ? (['not_the_seller'] as const) : []),
+      ...(target === undefined ? [] : (['several_match'] as const)),
       ...(body === undefined ? [] : withBody),
       // This code is used when the amount is the body's only error.
       ...(body !== undefined && 'amount' in httpBodies[body].shape ? (['amount_invalid'] as const) : []),

@@ -82,6 +82,10 @@ export const resaleOperations = {
     permission: 'invoices.adjust',
     audit: byDispatcher('Changed whether a lot may leave unpaid', {
       ...plain,
+      mark: {
+        read: ({ released }) => (released === false ? 'withdrawn' : 'released'),
+        lines: { released: 'Let a lot leave unpaid', withdrawn: 'Took back a lot’s release' },
+      },
       concerns: ['response.bidderId'],
       reason: 'body.reason',
     }),
@@ -99,6 +103,10 @@ export const resaleOperations = {
     permission: 'purchases.hold',
     audit: byDispatcher('Changed whether a lot is on hold', {
       ...plain,
+      mark: {
+        read: ({ held }) => (held === false ? 'lifted' : 'held'),
+        lines: { held: 'Put a lot on hold', lifted: 'Lifted the hold on a lot' },
+      },
       concerns: ['response.bidderId'],
       reason: 'body.reason',
     }),

@@ -14,6 +14,8 @@ const change = {
   refusals: ['state_changed', 'terms_invalid'],
 } as const
 
+const ofSetup = { ...plain, amounts: 'setup' } as const
+
 export const setupOperations = {
   showReadiness: {
     method: 'GET',
@@ -38,7 +40,7 @@ export const setupOperations = {
     summary: 'Sends a test message through a mail server, and uses that server if it accepts',
     ...change,
     body: 'setUpMail',
-    audit: byDispatcher(outsideSales, plain),
+    audit: byDispatcher(outsideSales, ofSetup),
   },
   setUpTexts: {
     method: 'POST',
@@ -46,7 +48,7 @@ export const setupOperations = {
     summary: 'Sends a test message through Twilio, and uses that account if it accepts',
     ...change,
     body: 'setUpTexts',
-    audit: byDispatcher(outsideSales, plain),
+    audit: byDispatcher(outsideSales, ofSetup),
   },
   setUpCards: {
     method: 'POST',
@@ -54,7 +56,7 @@ export const setupOperations = {
     summary: "Tests a Stripe key, registers Stripe's webhook, and uses the key",
     ...change,
     body: 'setUpCards',
-    audit: byDispatcher(outsideSales, plain),
+    audit: byDispatcher(outsideSales, ofSetup),
   },
   setUpBackup: {
     method: 'POST',
@@ -62,7 +64,7 @@ export const setupOperations = {
     summary: 'Tests a folder or bucket, and sends the continuous backup there',
     ...change,
     body: 'setUpBackup',
-    audit: byDispatcher(outsideSales, plain),
+    audit: byDispatcher(outsideSales, ofSetup),
   },
   turnOffSetup: {
     method: 'POST',
@@ -70,6 +72,6 @@ export const setupOperations = {
     summary: 'Turns mail, texts, cards or the backup off, and forgets its settings',
     ...change,
     body: 'turnOffSetup',
-    audit: byDispatcher(outsideSales, plain),
+    audit: byDispatcher(outsideSales, ofSetup),
   },
 } as const satisfies Readonly<Record<string, Operation>>

@@ -59,7 +59,7 @@ export const wholeSaleOperations = {
   reopenSale: {
     ...onSale,
     path: '/sales/:id/reopen',
-    summary: 'Reopens the unpaid timed lots that closed recently, with their bids',
+    summary: 'Reopens the timed lots that closed recently and whose results are untouched',
     body: 'reopenSale',
     audit: byCommand({ reopen_sale: 'Reopened the sale' }, { ...plain, voids: 'purchases-of-sale' }),
     permission: 'bids.enter',

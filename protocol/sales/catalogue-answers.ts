@@ -44,6 +44,11 @@ export const staffTermsBody = z.strictObject({
   lotFee: amount.exactOptional(),
   related: z.array(subjectId).exactOptional(),
   private: z.record(z.string(), z.string()).exactOptional(),
+  keptConsignorId: subjectId
+    .exactOptional()
+    .describe(
+      "The lot's consignor, if its field `consignor` has an earlier code or name that no longer finds them",
+    ),
   version: count,
   status: auctionStatus.describe('For a draft, the status that the lot would have if it were published now'),
   hasBids: z.boolean().describe('Whether the lot has a public bid. Sealed and absentee bids do not count'),

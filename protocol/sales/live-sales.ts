@@ -21,6 +21,7 @@ import {
   subjectId,
   unitPrice,
 } from '../values/fields.ts'
+import { laterWorkKinds } from './later-work.ts'
 import { bidSources } from './sale-modes.ts'
 
 const paddle = integer(1, Number.MAX_SAFE_INTEGER, '')
@@ -141,6 +142,15 @@ export const deskBody = z.strictObject({
     .describe('The leading or winning bid. It has no `paddle` while the room leads without one'),
   writtenBids: list(writtenBid),
   soldBelowReserve: z.literal(true).exactOptional(),
+  reopening: z
+    .strictObject({
+      hammerTotal: amount.describe('The hammer prices of the purchases that would be void'),
+      isInvoiced: z.boolean(),
+      hasPayment: z.boolean(),
+      laterWork: list(z.enum(laterWorkKinds)).describe('What `override` must name'),
+    })
+    .exactOptional()
+    .describe('For a lot that has ended: what reopening it would undo'),
 })
 export type DeskBody = z.infer<typeof deskBody>
 

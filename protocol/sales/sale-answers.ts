@@ -27,6 +27,7 @@ import {
   softClose,
   subjectId,
 } from '../values/fields.ts'
+import { matchedPerson } from '../values/named-person.ts'
 import { taxBases } from './charges.ts'
 import { saleModes } from './sale-modes.ts'
 import { coverPicture, guestTerms } from './sale-terms.ts'
@@ -248,12 +249,27 @@ export const depositsBody = z.strictObject({
 export type DepositsBody = z.infer<typeof depositsBody>
 
 /** 200 of POST /blocks. */
-export const blockBody = z.strictObject({ bidderId: subjectId, blocked: z.boolean(), preview: dryRunPreview })
+export const blockBody = z.strictObject({
+  bidderId: subjectId,
+  matched: matchedPerson,
+  blocked: z.boolean(),
+  preview: dryRunPreview,
+})
+export type BlockBody = z.infer<typeof blockBody>
 
 /** 200 of GET /blocks: the bidders who are blocked from all sales, sorted by id. */
 export const blocksBody = z.strictObject({
   blocked: list(
-    z.strictObject({ bidderId: subjectId, ...contact, since: instantMs, reason: z.string().exactOptional() }),
+    z.strictObject({
+      bidderId: subjectId,
+      ...contact,
+      since: instantMs,
+      reason: z.string().exactOptional(),
+      hasNoRecord: z
+        .literal(true)
+        .exactOptional()
+        .describe('Nobody has registered under this id, so the block may have missed its person'),
+    }),
   ),
   next: subjectId
     .exactOptional()

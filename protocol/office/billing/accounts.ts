@@ -88,6 +88,11 @@ export const saleTotalsBody = z.strictObject({
     .describe("Payments in Stripe's test mode, less their refunds. They are part of `outstanding`"),
   writtenOff: signed.exactOptional().describe("Buyers' debts that the house no longer expects"),
   outstanding: signed.describe('`total` less `paid` and `writtenOff`'),
+  debts: signed
+    .exactOptional()
+    .describe(
+      '`outstanding` without the credit that is due back to buyers (`toRefund` and `withheld` in `unsettled`)',
+    ),
   unsettled: unsettledBody.exactOptional().describe("The sum of the payers' positions"),
   commission: amount.describe('Kept from the hammer prices of consigned lots'),
   incomplete: count.describe('Purchases from an earlier release whose charges are unknown'),

@@ -81,7 +81,10 @@ export const consignorBody = z.strictObject({
 export type ConsignorBody = z.infer<typeof consignorBody>
 
 /** 200 of GET /consignors, sorted by name. */
-export const consignorsBody = z.strictObject({ consignors: list(consignorBody) })
+export const consignorsBody = z.strictObject({
+  consignors: list(consignorBody),
+  refusesNew: z.literal(true).exactOptional().describe("The caller's jobs do not let them add a consignor"),
+})
 export type ConsignorsBody = z.infer<typeof consignorsBody>
 
 const chargedTax = z.strictObject({ basisPoints: z.number(), amount }).exactOptional()
@@ -110,6 +113,20 @@ const statementLot = z.strictObject({
   quantity: count.exactOptional().describe('Present if `price` is for several units'),
   price: amount.describe('The hammer price, or 0 if the lot is unsold'),
   commission: amount,
+  terms: commission
+    .exactOptional()
+    .describe('The terms under which this lot was sold, or to which it was repriced'),
+  commissionByTerms: amount
+    .exactOptional()
+    .describe(
+      'What `terms` give, if `commission` differs. A correction before release 0.13.0 could apply later terms',
+    ),
+  namesOther: z
+    .literal(true)
+    .exactOptional()
+    .describe(
+      "The lot's field `consignor` names somebody else, who got this code or name before release 0.13.0",
+    ),
   tax: chargedTax.describe('On the commission'),
   isMarginScheme: z
     .literal(true)
@@ -121,6 +138,7 @@ const statementLot = z.strictObject({
     .enum(['withdrawn', 'returned', 'carried'])
     .exactOptional()
     .describe('For an unsold lot that was withdrawn, went back to its owner, or moved to another sale'),
+  isPending: z.literal(true).exactOptional().describe('For an unsold lot whose bidding has not ended'),
 })
 export type StatementLot = z.infer<typeof statementLot>
 
@@ -154,6 +172,12 @@ export const statementBody = z.strictObject({
   terms: commission
     .exactOptional()
     .describe('The terms that applied to the latest sold lot, or else the current ones'),
+  repricing: z
+    .strictObject({ terms: commission, commission: amount })
+    .exactOptional()
+    .describe(
+      "The consignor's current terms and the total commission under them, if `repriceSaleId` would change a lot",
+    ),
   lots: list(statementLot),
   expenses: list(expenseBody),
   payouts: list(payoutBody),

@@ -169,6 +169,14 @@ export const debtorsBody = z.strictObject({
   totals: list(aged),
   inCredit: list(balanceBody.extend(customer)).describe('Customers who have credit and no debt'),
   deposits,
+  uninvoicedItems: list(
+    z.strictObject({ ...customer, bookId: inBook.bookId, title: text, currency, amount, soldAt: instantMs }),
+  )
+    .exactOptional()
+    .describe(
+      'Sold single items that bear no fee and have no invoice, newest first. They are in no balance. Absent if there is none',
+    ),
+  hasEarlierItems: z.literal(true).exactOptional().describe('`uninvoicedItems` has only the latest ones'),
 })
 export type DebtorsBody = z.infer<typeof debtorsBody>
 

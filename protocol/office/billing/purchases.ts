@@ -34,6 +34,7 @@ export const purchaseRecord = z.strictObject({
   email: z.string().exactOptional().describe(forStaff),
   phone: z.string().exactOptional().describe(forStaff),
   postalAddress: z.string().exactOptional().describe(forStaff),
+  isErased: z.literal(true).exactOptional().describe('For staff: the winner’s details were erased'),
   payerId: subjectId,
   payeeId: subjectId,
   consignorId: subjectId.exactOptional().describe(forStaff),
@@ -59,6 +60,12 @@ export const purchaseRecord = z.strictObject({
   status: z.enum(['live', 'void']),
   voidedAt: instantMs.exactOptional(),
   voidReason: z.string().exactOptional().describe(forStaff),
+  reopenedAfterCollection: z
+    .literal(true)
+    .exactOptional()
+    .describe(
+      'Only for staff: the purchase is void because its lot was reopened, although the buyer had the lot',
+    ),
   replaces: z.string().exactOptional().describe('Only for staff: the purchase that this one replaces'),
   invoiceId: z.string().exactOptional(),
   prepaid: z

@@ -1,0 +1,57 @@
+/** The audit viewer's English line for each audit event. Each line needs its Spanish. */
+import { historyLines } from './history-lines.ts'
+
+/** The acts that belong to no sale, so that no History has a line for them. */
+const deploymentLines = {
+  abandon_work: 'Abandoned unfinished work',
+  add_consignor: 'Added a consignor',
+  add_member: 'Added a machine',
+  add_site_webhook: 'Changed a webhook',
+  add_staff: 'Invited a member of staff',
+  block_bidder: 'Blocked a bidder in all sales',
+  change_buyer: 'Changed a person’s details',
+  close_incident: 'Closed an incident',
+  configure_house: 'Changed the settings',
+  download_backup: 'Downloaded a backup',
+  download_report: 'Downloaded a report',
+  end_drill: 'Ended a drill',
+  end_sessions: 'Signed a person out',
+  export_buyer: 'Exported a person’s data',
+  export_month_accounts: 'Downloaded the accounts',
+  export_table: 'Downloaded a report',
+  export_tax_report: 'Downloaded a report',
+  finish_erasure: 'Erased a person',
+  invite_member: 'Invited a machine',
+  issue_token: 'Issued a token',
+  remove_buyer: 'Erased a person',
+  remove_endpoint: 'Removed a webhook',
+  remove_member: 'Removed a machine',
+  remove_picture: 'Removed a picture',
+  remove_site_webhook: 'Removed a webhook',
+  remove_staff: 'Removed a member of staff',
+  resume_incident: 'Resumed after an incident',
+  retry_mail: 'Sent e-mail again',
+  retry_order: 'Retried an order',
+  revoke_links: 'Ended sign-in links',
+  revoke_tokens: 'Revoked access',
+  rotate_endpoint: 'Changed a webhook',
+  save_seller: 'Saved a seller',
+  set_endpoint: 'Changed a webhook',
+  set_platform_fee: 'Changed the platform fee',
+  set_up_backup: 'Changed the backup settings',
+  set_up_cards: 'Changed the card settings',
+  set_up_mail: 'Changed the e-mail settings',
+  set_up_texts: 'Changed the text settings',
+  settle_dead_letter: 'Settled a failed notification',
+  shift_clock: 'Set the clock',
+  show_buyer_data: 'Exported a person’s data',
+  turn_off_setup: 'Turned a service off',
+  unblock_bidder: 'Unblocked a bidder',
+  use_sign_in_link: 'Signed in with a link',
+}
+
+/** By the name of the audit event, or by that name and its mark. */
+export const auditLines: ReadonlyMap<string, string> = new Map([
+  ...historyLines,
+  ...Object.entries(deploymentLines),
+])
