@@ -37,7 +37,7 @@ export {
   type PlaceBid,
   type PrivateFields,
 } from './machine/engine/auctions/commands.ts'
-export { patchTerms, type TermsPatch } from './machine/engine/auctions/edits/patch.ts'
+export { changedFields, patchTerms, type TermsPatch } from './machine/engine/auctions/edits/patch.ts'
 export type { BidPlaced, Standing } from './machine/engine/auctions/events.ts'
 export type { BidAccepted } from './machine/engine/auctions/replies.ts'
 export { countShownTax } from './machine/engine/auctions/sales/charge-classes.ts'

@@ -26,8 +26,8 @@ import { stampMsMax } from './core/limits.ts'
 import { hashPlain, type Lanes } from './core/plain.ts'
 import { refuse } from './core/refuse.ts'
 import { paceArchive } from './engine/auctions/archive-pace.ts'
-import { refuseHeld } from './engine/incidents/holds.ts'
 import { parkJob } from './engine/incidents/set-aside.ts'
+import { refuseSuspended } from './engine/incidents/suspensions.ts'
 import { domains } from './registry.ts'
 import { digestOf, idHash } from './request-memory.ts'
 import { digestCommand } from './stand-in.ts'
@@ -144,7 +144,7 @@ function answer(context: EntryContext, command: Command): Reply {
 /** Runs a command, unless an incident holds it back. */
 function run(context: EntryContext, command: Command, definition: CommandDefinition): Reply {
   if (context.state.incidents.open.length === 0) return definition.run(context, command)
-  return refuseHeld(context, command, digestCommand) ?? definition.run(context, command)
+  return refuseSuspended(context, command, digestCommand) ?? definition.run(context, command)
 }
 
 function answerOnce(

@@ -23,7 +23,7 @@ import { placedEvent } from './core/events.ts'
 import { keys } from './core/keys.ts'
 import { readLimit, readOfGroup } from './core/read.ts'
 import { streamCodes } from './core/streams.ts'
-import { keptAfter } from './engine/auctions/retention/reads.ts'
+import { keptAfter, keptUpTo } from './engine/auctions/retention/reads.ts'
 import { engineReads } from './engine/index.ts'
 import { linkOutboxPage, outboxEntry, outboxPage } from './outbox.ts'
 import type { State } from './state.ts'
@@ -115,4 +115,20 @@ const accountTail = readOfGroup({
   }),
 })
 
-export const reads = { accountTail, outbox, stream, ...engineReads }
+/** The last `limit` events of a stream whose position is at most `upTo`, in order. */
+const streamTail = readOfGroup({
+  code: 3,
+  args: record('tail of a stream', {
+    groupId: count as Codec<GroupId>,
+    kind: word(streamCodes),
+    key: text(idLengthMax),
+    upTo: count,
+    limit: integer(1, streamEventsMax),
+  }),
+  answer: list(placedEvent),
+  scope: ({ groupId }) => ({ groupId }),
+  dependsOn: ({ key, kind }) => [...listStreamKeys(kind, key), keys.moment],
+  run: (source, { key, kind, limit, upTo }) => keptUpTo(source, { kind, key }, upTo, limit),
+})
+
+export const reads = { accountTail, outbox, stream, streamTail, ...engineReads }

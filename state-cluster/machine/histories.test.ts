@@ -37,11 +37,13 @@ import { playClosingNight } from './testing/closing-night.ts'
 import { consignor, consignorCommands } from './testing/consignors.ts'
 import { playCopies } from './testing/copies.ts'
 import { playTransfers } from './testing/customers.ts'
+import { playErasedRecipients } from './testing/erased-recipients.ts'
 import { playGala } from './testing/gala.ts'
 import { playGiving } from './testing/giving.ts'
 import { recordHeldWins } from './testing/held-wins.ts'
 import { playDeliveredNotices, playInterests, playRecordedMessages } from './testing/interests.ts'
 import { playDepositRefunds, playInvoices, playMoneyCorrections } from './testing/invoices.ts'
+import { playKeptResults } from './testing/kept-results.ts'
 import { recordLinks } from './testing/links.ts'
 import { recordLiveSale } from './testing/live-stream.ts'
 import { playLotTotals } from './testing/lot-totals.ts'
@@ -827,6 +829,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-bid-corrections': () => recordLiveSale(true),
   'v1-multipliers': recordMultipliers,
   'v1-held-lots': playHolds,
+  'v1-kept-results': playKeptResults,
   'v1-lasting-holds': playLastingHolds,
   'v1-simulation-undo': playSimulationUndo,
   'v1-handovers': () => withFeatures(42, playHandovers),
@@ -842,6 +845,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-delivered-notices': playDeliveredNotices,
   'v1-recorded-messages': playRecordedMessages,
   'v1-staff-jobs': playStaffJobs,
+  'v1-erased-recipients': () => withFeatures(54, () => playErasedRecipients().entries),
   'v1-site-users': () => withFeatures(35, recordSiteUsers),
 }
 
@@ -897,7 +901,6 @@ describe('histories', () => {
       'auction_removed',
       'order_known',
       'maximum_withdrawn',
-      'commission_set',
       'consignors_partly_linked',
     ])
   })

@@ -63,6 +63,20 @@ describe('history', () => {
         )
   })
 
+  it('AUDIT6: so do the last events of a stream whose events know their places', async () => {
+    const { store, history } = makeHistory()
+    for (let seq = 1; seq <= 150; seq++) add(history, a, seq)
+    await store.commit([...history.freeze().writes])
+    history.thaw()
+    add(history, a, 151)
+
+    for (const upTo of [0, 1, 64, 65, 128, 150, 151])
+      for (const limit of [1, 3, 64, 500])
+        expect(history.last(a, { limit, upTo }).map((placed) => placed.event)).toEqual(
+          read(history, a, 1, upTo + 1).slice(-limit),
+        )
+  })
+
   it('STORE9: an event that may be rounded, and that the ledger rejects, is named; the one before it is read', async () => {
     const store = new MemoryDisk().open()
     const codec = {

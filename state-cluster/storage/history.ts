@@ -212,7 +212,7 @@ export class History<Event> {
     return out
   }
 
-  /** The last `limit` events with position ≤ upTo, in order, from a stream without places. Throws StoreError `corrupt`. */
+  /** The last `limit` events with position ≤ upTo, in order. Throws StoreError `corrupt`. */
   last(
     stream: StreamId,
     { limit, upTo }: { readonly upTo: number; readonly limit: number },
@@ -224,6 +224,11 @@ export class History<Event> {
         out.push(placedAt(run, at))
 
     let before = Math.min(upTo + 1, runs[0]?.positions[0] ?? upTo + 1)
+    if (out.length < limit && this.#codec.hasPlaces(stream.kind)) {
+      const end = this.#countUpTo(stream, before - 1) + 1
+      return [...this.#fromDisk(stream, Math.max(1, end - (limit - out.length)), end), ...out.reverse()]
+    }
+
     while (out.length < limit) {
       const row = this.#lastRow(stream, before)
       if (row === undefined) break

@@ -157,7 +157,7 @@ export interface PastPort {
     position: number,
     limit: number,
   ): readonly { readonly position: number; readonly event: StreamEvent }[]
-  /** The last `limit` events of a stream whose events have no `seq` of their own, in order, up to a position. */
+  /** The last `limit` events of a stream, in order, up to a position. */
   lastEvents(
     kind: keyof StreamKinds,
     key: string,

@@ -130,4 +130,8 @@ export const featureNumbers = {
   client_sessions: 59,
   /** A person's record has the fate of their messages, an operator's mail is marked, and corrections pass waiting notices of interests. */
   recorded_messages: 60,
+  /** Only an untouched result reopens, a purchase keeps its commission terms and a lot its consignor, and an open dispute holds its lots. */
+  kept_results: 61,
+  /** Erasure takes contact details off invoices, a single item that bears a fee counts from its close, staff can be cataloguers, and a change of settings records what changed. */
+  named_acts: 62,
 } as const satisfies Readonly<Record<string, number>>

@@ -22,6 +22,7 @@ export interface Office {
 
   isErased(state: DomainState, personId: SubjectId): boolean
   isBarredConsignor(state: DomainState, auction: Auction, bidderId: SubjectId): boolean
+  findLotConsignor(state: DomainState, auction: Auction): LotConsignor | undefined
   findStaffId(state: DomainState, email: string): SubjectId | undefined
   /** Whether the person's new paddle in this sale is exempt from tax. */
   startsTaxExempt(state: DomainState, sale: Sale, personId: SubjectId): boolean
@@ -48,8 +49,7 @@ export interface Office {
 
   // Reopening a lot.
 
-  /** `isLatest`: the clerk undoes the latest hammer of the sale, and no other. */
-  refuseReopening(state: DomainState, auction: Auction, isLatest: boolean): Rejected | undefined
+  refuseReopening(state: DomainState, auction: Auction, reopening: Reopening): Rejected | undefined
   /** Returns `false` if the books do not have the sale. The engine then undoes it itself. */
   voidReopened(context: ApplyContext, auction: Auction, by: SubjectId): boolean
   followReopening(context: ApplyContext, auction: Auction, command: ReopenLot): void
@@ -74,6 +74,20 @@ export interface Office {
   followNewFeatures(context: ApplyContext): void
   /** Whether the office needs further entries to finish its work, so that heartbeats should come without delay. */
   isCatchingUp(state: DomainState): boolean
+}
+
+/** The consignor to whom a lot belongs. */
+interface LotConsignor {
+  readonly id: SubjectId
+  /** The lot's private field would name somebody else today, or nobody. */
+  readonly isKept: boolean
+}
+
+export interface Reopening {
+  /** The clerk undoes the latest hammer of the sale, and no other. */
+  readonly isLatest: boolean
+  /** The kinds of later work that staff want undone. */
+  readonly override: readonly string[]
 }
 
 export interface SaleEdit {

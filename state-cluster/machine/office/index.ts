@@ -10,7 +10,7 @@ import { cardReads } from './billing/cards/reads.ts'
 import { approveIfReady } from './billing/cards/saved-cards.ts'
 import { consignors } from './billing/consignors/index.ts'
 import { followConsignorEdit } from './billing/consignors/link.ts'
-import { isBarredConsignor } from './billing/consignors/own-lots.ts'
+import { findLotConsignor, isBarredConsignor } from './billing/consignors/own-lots.ts'
 import { consignorReads } from './billing/consignors/reads.ts'
 import { indexing, needsIndexing } from './billing/customers/follow.ts'
 import { customers } from './billing/customers/index.ts'
@@ -28,6 +28,7 @@ import { guestReads } from './billing/guests/reads.ts'
 import { handovers } from './billing/handovers/index.ts'
 import { handoverReads } from './billing/handovers/reads.ts'
 import { billing } from './billing/index.ts'
+import { followEarlierErasures } from './billing/invoices/erased-recipients.ts'
 import { invoices } from './billing/invoices/index.ts'
 import { invoiceReads } from './billing/invoices/reads.ts'
 import { letters } from './billing/letters/index.ts'
@@ -46,8 +47,8 @@ import {
   withOutcome,
   withPurchases,
 } from './billing/resale/outcome.ts'
-import { refuseReopening } from './billing/resale/purchase-checks.ts'
 import { resaleReads } from './billing/resale/reads.ts'
+import { refuseReopening } from './billing/resale/reopening.ts'
 import { dropsUsedClass, withCorrectedClass } from './billing/tax/classes.ts'
 import { tax } from './billing/tax/index.ts'
 import { exemptionReads } from './billing/tax/standing-exemptions.ts'
@@ -55,6 +56,7 @@ import { copies } from './copies/index.ts'
 import { copyReads } from './copies/reads.ts'
 import { desk } from './desk/index.ts'
 import { liveReads } from './desk/reads.ts'
+import { resultRefusal } from './desk/result-refusal.ts'
 import { evenings } from './evening/index.ts'
 import { exportPage } from './exports/scan.ts'
 import { identity } from './identity/index.ts'
@@ -100,6 +102,7 @@ export const officeDomains: readonly Domain[] = [
 export const officeReads = {
   exportPage,
   ...liveReads,
+  resultRefusal,
   ...accessReads,
   ...consignorReads,
   ...billingReads,
@@ -126,6 +129,7 @@ export const officeReads = {
 export const office: Office = {
   isErased: ({ erased }, personId) => erased.has(personId),
   isBarredConsignor,
+  findLotConsignor,
   findStaffId: ({ access: { staff } }, email) => staff.findLast((member) => member.email === email)?.id,
   startsTaxExempt: ({ exemptions }, sale, personId) =>
     exemptions.find(personId, sale.sellerId)?.isExempt === true,
@@ -160,7 +164,10 @@ export const office: Office = {
   followSaleRemoval: keepBookOf,
 
   // With few earlier sales, the books are ready as soon as they are switched on.
-  followNewFeatures: deriveSome,
+  followNewFeatures(context) {
+    deriveSome(context)
+    followEarlierErasures(context.state)
+  },
   isCatchingUp(state) {
     const { books, group, incidents } = state
     if (isIndexingOffers(state)) return true

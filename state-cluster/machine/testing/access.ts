@@ -1,6 +1,5 @@
 /** One of each command of the access domain, and a log that uses jobs and limited links. */
 
-import { saleJobs } from '../../../protocol/http/permissions.ts'
 import type { RequestId, SubjectId } from '../../../protocol/ids.ts'
 import type { EntryTuple } from '../commands.ts'
 import type { Command } from '../core/domain.ts'
@@ -47,7 +46,7 @@ export function playStaffJobs(): EntryTuple[] {
     terms: { ...standard, auctioneers: [id], consignorsMayBid: true },
   })
   one.ask({ type: 'add_staff', id, name: 'Sam', role: 'seller', by })
-  for (const job of saleJobs) {
+  for (const job of ['manager', 'clerk', 'cashier', 'door'] as const) {
     one.pass(1_000).ask({ type: 'set_sale_staff', ...onSale(), operator: false, staffId: id, jobs: [job] })
     const link = {
       hash: job,

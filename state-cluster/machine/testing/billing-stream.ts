@@ -4,11 +4,13 @@
  * Most ids come from the books, so that commands are accepted. Some are of the wrong kind or book, and some amounts and texts
  * are extreme. The stream depends only on its seed and the state. It is separate from streams.ts, whose entries are recorded.
  */
+
 import { Random } from '../../../lib/runtime/random.ts'
 import { CodecError } from '../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId, ServerId } from '../../../protocol/ids.ts'
 import { amountMax } from '../../../protocol/money.ts'
 import { noCharges } from '../../../protocol/sales/charges.ts'
+import { laterWorkKinds } from '../../../protocol/sales/later-work.ts'
 import { entryVersion } from '../apply.ts'
 import { decodeEntry, encodeEntry } from '../commands.ts'
 import type { Command } from '../core/domain.ts'
@@ -264,7 +266,7 @@ export class BillingStream {
     const status = random.pick(['approved', 'approved', 'approved', 'refused', 'blocked'])
     return random.pick<Fields>([
       { type: 'reopen_lot', auctionId },
-      { type: 'reopen_lot', auctionId },
+      { type: 'reopen_lot', auctionId, override: laterWorkKinds },
       { type: random.pick(['close_auction', 'cancel_auction', 'retract_bid']), auctionId },
       { type: 'place_bid', auctionId, subject: bidderId, amount: this.amount(), kind: 'max' },
       { type: 'edit_auction', auctionId, patch: {}, reason, ...this.drawPrivate() },

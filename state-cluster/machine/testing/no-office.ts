@@ -7,6 +7,7 @@ const never = (): boolean => false
 export const noOffice: Office = {
   isErased: never,
   isBarredConsignor: never,
+  findLotConsignor: nothing,
   findStaffId: nothing,
   startsTaxExempt: never,
   followEntry: nothing,

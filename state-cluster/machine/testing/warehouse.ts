@@ -17,10 +17,10 @@ export class Warehouse extends CardRoom {
     return handoverReads.soldLot.run([this.group.source], { bookId: saleId, purchaseId, withPosition: false })
   }
 
-  switchLastingHolds(isOn: boolean): void {
+  switchFeature(name: keyof typeof featureNumbers, isOn: boolean): void {
     const { group } = this.state
-    const others = group.features.filter((feature) => feature !== featureNumbers.lasting_holds)
-    group.features = isOn ? [...others, featureNumbers.lasting_holds] : others
+    const others = group.features.filter((feature) => feature !== featureNumbers[name])
+    group.features = isOn ? [...others, featureNumbers[name]] : others
   }
 
   listRefusals(...lots: readonly Lot[]): string[] {

@@ -18,14 +18,31 @@ interface Step extends PlacedEvent {
   readonly state: DomainState
 }
 
+/**
+ * A cancellation sends its bidders no event, so the walk supplies a `lost` at the position of the auction's end.
+ * It can do so until the auction is archived.
+ */
+function listCancellations({ auctions }: DomainState, personIds: readonly SubjectId[]): PlacedEvent[] {
+  return personIds.flatMap((bidderId) =>
+    auctions.cancelledByBidder.after(bidderId, 0, Number.MAX_SAFE_INTEGER).flatMap((ordinal) => {
+      const auction = auctions.at(ordinal)
+      if (auction === undefined) return []
+      const { endedAtMs: atMs, endedPosition: position, epoch, id: auctionId, seq } = auction
+      return { position, event: { type: 'lost', auctionId, seq, epoch, atMs, bidderId, price: 0 } }
+    }),
+  )
+}
+
 function* readBackwards(
   state: DomainState,
   { fromMs, personIds }: Range,
   before: number,
 ): Generator<Step, undefined> {
+  const cancellations = listCancellations(state, personIds)
   for (let upTo = before - 1; upTo > 0; ) {
     const block = personIds
       .flatMap((personId) => state.past.lastEvents('account', personId, blockEvents, upTo))
+      .concat(cancellations.filter(({ position }) => position <= upTo))
       .sort((one, other) => other.position - one.position)
       .slice(0, blockEvents)
 
@@ -84,6 +101,7 @@ export class AccountWalk {
       if (position <= state.retention.removed.position) return []
       return personIds
         .flatMap((personId) => state.past.eventsAfter('account', personId, position - 1, limit))
+        .concat(listCancellations(state, personIds).filter((one) => one.position >= position))
         .map(({ event }) => event)
     })
   }

@@ -29,6 +29,7 @@ import { ByWord } from './by-word.ts'
 import { ArchiveCatalogue } from './catalogue.ts'
 import type { AuctionStatus } from './events.ts'
 import { Made } from './made.ts'
+import { NextCloses } from './next-closes.ts'
 import type { Terms } from './stored-terms.ts'
 
 /** The sort key of an open auction. */
@@ -45,8 +46,11 @@ export class Auctions {
   readonly closing = new OrderedSet<Closing>(closesBefore)
   /** Auctions that have not ended, by bidder. */
   readonly byBidder = new ByBidder()
+  /** Cancelled auctions in memory, by bidder. No event in a bidder's stream names them. */
+  readonly cancelledByBidder = new ByBidder()
   readonly byClosingGroup = new ByClosingGroup()
   readonly byWord = new ByWord()
+  readonly nextCloses = new NextCloses()
   /** How many auctions of each seller have not ended. */
   readonly unfinishedBySeller = new Map<string, number>()
   /** Ended auctions, by end time. */
@@ -153,6 +157,7 @@ export class Auctions {
     for (const tag of auction.terms.tags) this.tags.moveAuction(tag, from, status, ordinal)
     auction.status = status
     if (status === 'open') this.closing.add(auction)
+    this.nextCloses.noteChange(auction)
     if (isFinal(from) && !isFinal(status)) this.byWord.add(auction)
     if (!isFinal(from) && isFinal(status)) this.byWord.remove(auction)
     if (isFinal(from) !== isFinal(status)) this.countUnfinished(auction, isFinal(status) ? -1 : 1)
@@ -160,6 +165,8 @@ export class Auctions {
       for (const { id } of bidders)
         if (isFinal(status)) this.byBidder.remove(id, ordinal)
         else this.byBidder.add(id, ordinal)
+    if (from === 'cancelled') for (const { id } of bidders) this.cancelledByBidder.remove(id, ordinal)
+    if (status === 'cancelled') for (const { id } of bidders) this.cancelledByBidder.add(id, ordinal)
     auction.owner.schedule(auction)
     this.changes.touch(auction)
 
@@ -178,6 +185,7 @@ export class Auctions {
     this.changes.touch(terms.refill(next))
     this.byClosingGroup.add(auction)
     if (movesWords) this.byWord.add(auction)
+    this.nextCloses.noteChange(auction)
   }
 
   moveClose(auction: Auction, closesAtMs: number): void {
@@ -185,6 +193,7 @@ export class Auctions {
     if (isOpen) this.closing.delete(auction)
     auction.closesAtMs = closesAtMs
     if (isOpen) this.closing.add(auction)
+    this.nextCloses.noteChange(auction)
     auction.owner.schedule(auction)
     this.changes.touch(auction)
   }
@@ -236,6 +245,8 @@ export class Auctions {
     this.changes.drop(terms)
     this.changes.drop(auction)
     for (const bidder of bidders) this.changes.drop(bidder)
+    if (status === 'cancelled')
+      for (const bidder of bidders) this.cancelledByBidder.remove(bidder.id, ordinal)
     this.archived.forget(id)
     this.catalogue.forget(pageOf(ordinal))
     if (status === 'cancelled' && auction.lot !== undefined) this.noteWithdrawn(auction)
@@ -296,8 +307,10 @@ export class Auctions {
     addOrdinal(this.byStatus, status, ordinal)
     for (const tag of auction.terms.tags) this.tags.addAuction(tag, status, ordinal)
     if (status === 'open') this.closing.add(auction)
+    if (status === 'cancelled') for (const { id } of auction.bidders) this.cancelledByBidder.add(id, ordinal)
     if (isFinal(status)) return
     this.byWord.add(auction)
+    this.nextCloses.noteChange(auction)
     for (const { id } of auction.bidders) this.byBidder.add(id, ordinal)
   }
 }

@@ -1,5 +1,5 @@
 /**
- * An index from each bidder to the auctions in which it has bid and which have not ended.
+ * An index from each bidder to auctions in which it has bid, such as those that have not ended.
  *
  * The index is derived from the auctions and is not stored. Most bidders are in one auction, so their entry
  * is a single number. A bidder stays listed even if its bid was withdrawn or retracted.
@@ -12,7 +12,7 @@ import { mergeAfter, OrderedSet } from '../../core/ordered-set.ts'
 export class ByBidder {
   private readonly ordinals = new Map<SubjectId, number | OrderedSet<number>>()
 
-  /** The number of bidders who have bid in an unfinished auction. */
+  /** The number of bidders who have an auction in the index. */
   get size(): number {
     return this.ordinals.size
   }
@@ -35,7 +35,7 @@ export class ByBidder {
     if (known === ordinal || (known instanceof OrderedSet && known.size === 0)) this.ordinals.delete(bidderId)
   }
 
-  /** Returns up to `limit` ordinals of a bidder's unfinished auctions, in order, starting above `after`. */
+  /** Returns up to `limit` ordinals of a bidder's auctions, in order, starting above `after`. */
   after(bidderId: SubjectId, after: number, limit: number): number[] {
     const known = this.ordinals.get(bidderId)
     if (known instanceof OrderedSet) return mergeAfter([known], after, limit)

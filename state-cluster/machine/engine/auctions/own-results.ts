@@ -15,6 +15,7 @@ import { type Read, type ReadSource, readLimit } from '../../core/read.ts'
 import { AccountWalk } from './account-walk.ts'
 import type { Auction } from './auction.ts'
 import { standing } from './events.ts'
+import { findOwnRow, findWrittenRow } from './sales/party.ts'
 import { auctionViewCodec } from './view.ts'
 import { standingOf, viewOf } from './views.ts'
 
@@ -45,21 +46,32 @@ type Result = ValueOf<typeof resultCodec>
 const pageCodec = message('page of own results', { results: list(resultCodec), next: optional(list(count)) })
 type Page = ValueOf<typeof pageCodec>
 
-/** A withdrawal sends no private event, so such a lot stands where the person last lost the lead. */
+/** These events name a lot as a result only if it was withdrawn. They cover linked partners, and archived lots. */
+const isAboutLead = ({ type }: StreamEvent): boolean => type === 'outbid' || type === 'leading'
+
 function isWanted(event: StreamEvent, { fromMs, onlyWins, saleId }: Query): event is PrivateEvent {
-  if (event.type !== 'won' && event.type !== 'lost' && event.type !== 'outbid') return false
+  if (event.type !== 'won' && event.type !== 'lost' && event.type !== 'outbid' && event.type !== 'leading')
+    return false
   if (event.atMs < fromMs || (onlyWins && event.type !== 'won')) return false
   return saleId === undefined || bookIdOfAuction(event.auctionId) === saleId
 }
 
+/** A hidden, absentee or written bid gives no standing in a lot that was withdrawn before the bid could count. */
+function hadWaitingBid(state: DomainState, lot: Auction, personId: SubjectId): boolean {
+  if (lot.status !== 'cancelled') return false
+  const order = findOwnRow(state, lot, personId)?.order ?? 0
+  return order > 0 || findWrittenRow(state, lot, personId)?.onLot?.written?.amount !== undefined
+}
+
 /** Events outlast a person's part in a lot, as when staff remove their bids or undo a link. There is then no result. */
 function findResult(state: DomainState, lot: Auction, event: PrivateEvent, query: Query): Result | undefined {
-  if (!lot.hasEnded || (event.type === 'outbid' && lot.status !== 'cancelled')) return undefined
+  if (!lot.hasEnded || (isAboutLead(event) && lot.status !== 'cancelled')) return undefined
 
   const standings = query.personIds.map((personId) => standingOf(state, lot.id, personId))
   const you =
     standings.find(({ status }) => status === 'won') ??
-    standings.find(({ maxBid, status }) => status === 'lost' || maxBid !== undefined)
+    standings.find(({ maxBid, status }) => status === 'lost' || maxBid !== undefined) ??
+    standings.find((_, at) => hadWaitingBid(state, lot, query.personIds[at] as SubjectId))
   const cancelledTotal = state.office.findCancelledTotal(state, lot, query.personIds)
   const isListed = query.onlyWins ? you?.status === 'won' : you !== undefined
   if (!isListed && cancelledTotal === undefined) return undefined

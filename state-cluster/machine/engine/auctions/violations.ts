@@ -6,11 +6,15 @@
  *
  * Source: docs/internals/design.md "What must never happen".
  */
+
+import type { SaleId } from '../../../../protocol/ids.ts'
 import { rungAtOrAbove } from '../../../../protocol/money.ts'
+import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import type { DomainState } from '../../core/domain.ts'
 import type { Auction } from './auction.ts'
 import type { AuctionStatus } from './events.ts'
 import { hasBid } from './last-bid.ts'
+import { hasKnownClose } from './next-closes.ts'
 import { Server } from './servers.ts'
 import { isBeyond } from './visibility.ts'
 
@@ -34,7 +38,20 @@ export function violationsOfAuctions(state: DomainState): string[] {
   const counted = statuses.reduce((sum, status) => sum + state.auctions.countOf(status), 0)
   if (counted !== state.auctions.size) violations.push('the sets by status do not add up')
   if (state.auctions.size > state.limits.auctionsMax) violations.push('too many auctions')
-  return violations
+  return [...violations, ...checkNextCloses(state)]
+}
+
+function checkNextCloses({ auctions }: DomainState): string[] {
+  const expected = new Map<SaleId, number | undefined>()
+  for (const lot of auctions.all()) {
+    const saleId = lotOfId(lot.id)?.saleId
+    if (saleId === undefined) continue
+    const nextMs = expected.get(saleId)
+    expected.set(saleId, hasKnownClose(lot) ? Math.min(lot.closesAtMs, nextMs ?? lot.closesAtMs) : nextMs)
+  }
+  return [...expected]
+    .filter(([saleId, nextMs]) => auctions.nextCloses.findMs(saleId) !== nextMs)
+    .map(([saleId]) => `${saleId}: its next close is not that of its lots`)
 }
 
 function checkBids(auction: Auction, say: (violation: string) => void): void {

@@ -9,15 +9,10 @@ import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import { noticeChannels } from '../../../../protocol/office/match-notices.ts'
 import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
 import { mergeAfter, OrderedSet } from '../../core/ordered-set.ts'
+import { findNextForBoth } from './earlier-due-notices.ts'
 import type { Endpoint } from './endpoint.ts'
 import { InterestsByWord } from './interests-by-word.ts'
-import {
-  channelNoticesCodec,
-  type DueNotice,
-  findNextOnChannel,
-  itemsPaceMs,
-  settleMs,
-} from './notice-channels.ts'
+import { channelNoticesCodec, type DueNotice, findNextOnChannel } from './notice-channels.ts'
 
 /** With the feature `delivered_notices`, new notices go into `mail` and `push`. The three fields before them only drain. */
 export const interestNoticesCodec = record('notices of interests', {
@@ -56,19 +51,6 @@ export function findNextNotice(
   const isCorrection = lane === 'corrections'
   const sales = notices.mail.sales.filter(({ told }) => (told !== undefined) === isCorrection)
   return findNextOnChannel(isCorrection ? { sales } : { ...notices.mail, sales })
-}
-
-function findNextForBoth({ itemsNotice, itemsSinceMs, sales }: InterestNotices): DueNotice | undefined {
-  const waiting: DueNotice[] = sales.flatMap(({ matchedAtMs, saleId }) =>
-    matchedAtMs === undefined ? [] : { saleId, dueMs: matchedAtMs + settleMs },
-  )
-
-  if (itemsSinceMs !== undefined) {
-    const { mailedAtMs = 0, queuedAtMs = 0 } = itemsNotice ?? {}
-    const allowedMs = itemsNotice === undefined ? 0 : Math.max(queuedAtMs, mailedAtMs) + itemsPaceMs
-    waiting.push({ dueMs: Math.max(itemsSinceMs + settleMs, allowedMs) })
-  }
-  return waiting.sort((one, other) => one.dueMs - other.dueMs)[0]
 }
 
 class BuyersByTag {

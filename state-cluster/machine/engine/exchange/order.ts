@@ -277,7 +277,7 @@ export class Order extends Stored implements Queued<Order> {
     this.rules = terms.rules
   }
 
-  /** The hold that covers the unfilled quantity in the worst case, at the limit price and the highest fee. */
+  /** The funds that cover the unfilled quantity in the worst case, at the limit price and the highest fee. */
   get need(): number {
     const { book, left, price } = this
     if (!this.isBuy) return left * book.terms.lotUnits

@@ -38,7 +38,7 @@ export function placeOrder(context: ApplyContext, command: PlaceOrder): Reply {
   const code = refusalOf(book, order, settlement) ?? refusalByAccount(context, order, 0)
   if (code !== undefined) return refuseOrder(context, account, command, code)
 
-  settlement.hold(order)
+  settlement.reserveFunds(order)
   changes.touch(book)
   const { isBuy, number, ordinal: orderId, quantity, session } = order
   context.publish({
@@ -104,7 +104,7 @@ export function limitFault(book: Book, price: number, quantity: number): Rejecti
   return Math.abs(price - book.reference) > width ? 'price_outside_band' : undefined
 }
 
-/** Checks the account's order limit and funds. `held` is the hold of the order being replaced. */
+/** Checks the account's order limit and funds. `held` is what the order being replaced has reserved. */
 export function refusalByAccount(
   { state: { exchange, limits } }: ApplyContext,
   order: Order,

@@ -48,7 +48,7 @@ export function replaceOrder(context: ApplyContext, command: ReplaceOrder): Repl
   book.ladderOf(order).remove(order)
   settlement.release(order, 0)
   settlement.leave(order)
-  settlement.hold(next)
+  settlement.reserveFunds(next)
   settlement.publishChange(next, command.number)
   enter(settlement, book, next)
   return { ok: true, type: 'order', orderId: next.ordinal, left: next.left }

@@ -1,10 +1,10 @@
 /**
- * Settles the results of matching: holds, payments, fees and events.
+ * Settles the results of matching: reserved funds, payments, fees and events.
  *
- * A buy order holds the most that it could still cost, including fees, and a sell order holds the goods. Both
+ * A buy order reserves the most that it could still cost, including fees, and a sell order reserves the goods. Both
  * sides are settled in the same command as the trade.
  *
- * Invariant: no balance is negative, an ended order holds nothing, and trading only moves funds between
+ * Invariant: no balance is negative, an ended order reserves nothing, and trading only moves funds between
  * accounts.
  * Source: docs/internals/spec.md FUNDS1 to FUNDS3, TRADER1, TRADER2.
  */
@@ -37,7 +37,7 @@ export class Settlement implements Clearing {
   }
 
   /** Reserves the funds that the order needs. The caller has checked that they are available. */
-  hold(order: Order): void {
+  reserveFunds(order: Order): void {
     const { account, book, need } = order
     account.move(order.isBuy ? book.quote : book.base, -need, need)
     order.held = need
@@ -125,7 +125,7 @@ export class Settlement implements Clearing {
     return next
   }
 
-  /** Creates the order that replaces this one, with a new time priority and no hold yet. */
+  /** Creates the order that replaces this one, with a new time priority and no funds reserved yet. */
   successor(order: Order, price: number, left: number, stopPrice: number): Order {
     const { isBuy, number, session } = order
     const quantity = order.quantity - order.left + left

@@ -18,7 +18,7 @@ export function violationsOfExchange({ exchange }: DomainState): string[] {
   for (const market of exchange.markets.values()) {
     checkTotals(market, say)
     for (const account of market.accounts.values()) {
-      checkHolds(account, say)
+      checkReservedFunds(account, say)
       ofAccounts += account.orderCount
     }
   }
@@ -42,7 +42,7 @@ function checkTotals({ accounts, assets, id, totals }: Market, say: Say): void {
     if (sums[at] !== totals[at]) say(`${id}: accounts have ${sums[at]} ${asset}, and ${totals[at]} came in`)
 }
 
-function checkHolds(account: Account, say: Say): void {
+function checkReservedFunds(account: Account, say: Say): void {
   const held = new Map<number, number>()
   let count = 0
   for (const order of account.sortedOrders()) {

@@ -47,7 +47,7 @@ export const actFields = {
   person: added(id<SubjectId>()),
   /** The names of the fields that were set, never their values; a person's new jobs; or a mark on orders and their lots' numbers. */
   fields: added(list(text(64), 64)),
-  /** Minor units, or basis points if the name contains `Rate`. Never a reserve or a hidden bid. */
+  /** Minor units, basis points if the name contains `Rate`, or a setting's own unit. Never a reserve or a hidden bid. */
   amounts: added(list(record('amount', { name: text(64), before: optional(number), after: number }), 128)),
 }
 
@@ -80,7 +80,7 @@ export function publishAct(context: ApplyContext, act: ActFacts): void {
  */
 export function publishOperatorAct(
   context: ApplyContext,
-  act: Pick<ActFacts, 'act' | 'object'>,
+  act: Pick<ActFacts, 'act' | 'amounts' | 'fields' | 'object'>,
   by: Sender | undefined,
 ): void {
   if (by === undefined) return

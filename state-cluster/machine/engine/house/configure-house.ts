@@ -3,7 +3,7 @@
  *
  * Input: all settings, feature numbers, and optionally the expected settings version. Replies: done ·
  * terms_invalid (a setting is out of range) · state_changed (the version differs), in this order. Events:
- * act_done.
+ * act_done, which with `named_acts` names the settings that changed, and gives the old and new numbers.
  * Throws `InvariantError` for a feature that this build does not know, because the replica would diverge from
  * the others if it continued.
  *
@@ -12,6 +12,7 @@
  */
 
 import { count, list, optional, text } from '../../../../lib/wire/codec.ts'
+import { compareSettings } from '../../../../protocol/ledger/setting-changes.ts'
 import { houseIncrementsFault } from '../../../../protocol/money.ts'
 import { declareCommand } from '../../core/command.ts'
 import { knownFeatures, requireKnown } from '../../core/features.ts'
@@ -19,7 +20,7 @@ import { keys } from '../../core/keys.ts'
 import { isWithin, type Limits, limits } from '../../core/limits.ts'
 import { hashPlain, hexOf } from '../../core/plain.ts'
 import { refuse } from '../../core/refuse.ts'
-import { publishOperatorAct, sender } from './acts.ts'
+import { type ActFacts, publishOperatorAct, sender } from './acts.ts'
 import { type HouseSettings, houseSettings } from './commands.ts'
 import { startEarlierTrust } from './earlier-sellers.ts'
 import { archiveAfterMsDefault } from './house.ts'
@@ -56,6 +57,11 @@ export function settingsVersion(settings: HouseSettings): string {
   return hexOf(hashPlain(0, houseSettings.encode(settings)))
 }
 
+function describeChange(before: HouseSettings, after: HouseSettings): Pick<ActFacts, 'amounts' | 'fields'> {
+  const { amounts, fields } = compareSettings(before, after)
+  return { ...(fields.length > 0 && { fields }), ...(amounts.length > 0 && { amounts }) }
+}
+
 export const configureHouseCommand = declareCommand('configure_house', 16, {
   settings: houseSettings,
   /** Numbers of features to switch on; those already on stay on. */
@@ -71,6 +77,7 @@ export const configureHouseCommand = declareCommand('configure_house', 16, {
     requireKnown(features)
     if (settingsFault(settings, within) !== undefined) return refuse('terms_invalid')
     if (expected !== undefined && expected !== settingsVersion(house.settings)) return refuse('state_changed')
+    const details = group.has('named_acts') ? describeChange(house.settings, settings) : {}
     house.settings = settings
     changes.touchQuietly(house)
     changes.keys.add(features.every((one) => group.features.includes(one)) ? keys.house : keys.everything)
@@ -78,7 +85,7 @@ export const configureHouseCommand = declareCommand('configure_house', 16, {
     group.features = [...new Set([...group.features, ...features])].sort((x, y) => x - y)
     if (!hadOwnSales && group.has('own_sales')) startEarlierTrust(context)
     context.state.office.followNewFeatures(context)
-    publishOperatorAct(context, { act: command.type }, by)
+    publishOperatorAct(context, { act: command.type, ...details }, by)
     return { ok: true, type: 'done' }
   },
 })

@@ -1,5 +1,5 @@
 /**
- * resolve_incident: lifts an incident's hold and resumes the lots that it paused. With `closes`, forgets the incident too.
+ * resolve_incident: admits the commands that an incident refused, and resumes the lots that it paused. With `closes`, forgets the incident too.
  *
  * Input: the incident, and who resolves it; the server has checked the permission. Replies: done, also if there is no such
  * incident. Events: auction_resumed, those of deferred absentee bids, act_done.

@@ -15,9 +15,9 @@ import type { RequestId } from '../../../../protocol/ids.ts'
 import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext } from '../../core/domain.ts'
 import { type FeatureName, featureNumberOf } from '../../core/features.ts'
-import { refuseForIncident } from './holds.ts'
 import { causeLengthMax, commandTraits, type Park } from './incidents.ts'
 import { addRecord, listKin, pauseLot, publishSetAside } from './record.ts'
+import { refuseForIncident } from './suspensions.ts'
 
 /** Takes the place of a command that threw. Nobody proposes it: a replica writes it into the failed entry. */
 export const setAsideCommand = declareCommand('set_aside', 352, {

@@ -51,7 +51,7 @@ export const sameLossMs = 5_000
 export const loss = record('loss', {
   /** The first loss, from which the ten minutes count. */
   sinceMs: count,
-  /** The latest loss. Only a bidder who comes later ends the hold. */
+  /** The latest loss. Only a bidder who comes later ends the wait. */
   lostAtMs: count,
 })
 export type Loss = ValueOf<typeof loss>

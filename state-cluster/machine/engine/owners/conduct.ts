@@ -23,14 +23,14 @@ import { placeAbsenteeBids } from '../auctions/sales/opening-bids.ts'
 import { closeAfterRestart, makeRoom } from '../auctions/sales/schedule.ts'
 import { continueTasks } from '../auctions/sales/whole-sale/run-task.ts'
 import { type Server, service } from '../auctions/servers.ts'
-import { pauseForSale } from '../incidents/holds.ts'
+import { pauseForSale } from '../incidents/suspensions.ts'
 import { type Conducted, enlisted, loss, movingBidders, sentAway } from './commands.ts'
-import { listHeldLots } from './held-lots.ts'
+import { followRoomWaits } from './earlier-room-waits.ts'
 import { addLostBidders, findMissing, followLostBidders, noteClose } from './lost-bidders.ts'
 import { Batch, extendForOutage, measureOutage, setPulseTimeout } from './outage.ts'
-import { followRoomHolds } from './room-holds.ts'
 import { findConfirmedTime, findNextConfirmation, noteHeartbeat } from './silence.ts'
-import { awaitsBidder, listWaitingHolds } from './unreachable.ts'
+import { awaitsBidder, listOpenWaits } from './unreachable.ts'
+import { listWaitingLots } from './waiting-lots.ts'
 import { findWaitReason, followReport } from './waits.ts'
 
 type Conduct = CommandOf<'conduct'>
@@ -85,8 +85,8 @@ export function conduct(context: ApplyContext, command: Conduct): Reply {
   const isMovingLots = tasks.some(({ action }) => action !== 'close' && action !== 'reprice')
   const batch = new Batch(context)
   extendForOutage(context, server, batch)
-  followRoomHolds(context, command.visitedAtMs, batch)
-  const isExtendingHeld = !followLostBidders(context, command, batch)
+  followRoomWaits(context, command.visitedAtMs, batch)
+  const isExtendingForBidders = !followLostBidders(context, command, batch)
 
   let isUnconfirmed = false
   if (server.outageGapMs === 0 && !recovery.isExtending && !isMovingLots) {
@@ -104,7 +104,7 @@ export function conduct(context: ApplyContext, command: Conduct): Reply {
     office.isCatchingUp(context.state) ||
     server.outageGapMs > 0 ||
     recovery.isExtending ||
-    isExtendingHeld ||
+    isExtendingForBidders ||
     recovery.roomHolds?.some(({ isExtending }) => isExtending) === true ||
     nextDueMs <= context.atMs
   setPulseTimeout(context, server, gapMs)
@@ -140,13 +140,13 @@ function askForReport(
 function askForBidders({ state }: ApplyContext): Omit<Conducted, 'atMs' | 'more' | 'ok' | 'type'> {
   const takesBidders = state.group.has('unreachable') || undefined
   const missing = findMissing(state)
-  const holds = listWaitingHolds(state)
-  const isWaiting = holds.length > 0 || state.recovery.roomHolds?.some(({ stage }) => stage !== 'visited')
+  const waits = listOpenWaits(state)
+  const isWaiting = waits.length > 0 || state.recovery.roomHolds?.some(({ stage }) => stage !== 'visited')
   if (!isWaiting && missing === undefined) return compact({ takesBidders })
 
-  // A hold that covers no new lots is too old to begin anywhere else.
-  const ofAll = holds.find(({ lastOrdinal, saleId }) => saleId === undefined && lastOrdinal === undefined)
-  const { items, sales } = listHeldLots(state)
+  // A wait that covers no new lots is too old to begin anywhere else.
+  const ofAll = waits.find(({ lastOrdinal, saleId }) => saleId === undefined && lastOrdinal === undefined)
+  const { items, sales } = listWaitingLots(state)
   return compact({
     takesBidders,
     missing,

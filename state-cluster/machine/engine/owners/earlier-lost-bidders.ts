@@ -11,12 +11,12 @@ import { compact } from '../../core/compact.ts'
 import type { ApplyContext, DomainState } from '../../core/domain.ts'
 import type { Auction } from '../auctions/auction.ts'
 import { type Conducted, followedBiddersMax, lostBiddersMin, sameLossMs } from './commands.ts'
-import type { LostBidders, LostGroup, UnreachableHold } from './recovery-row.ts'
-import { beginHold, covers, listWaitingHolds } from './unreachable.ts'
+import type { BidderWait, LostBidders, LostGroup } from './recovery-row.ts'
+import { beginWait, covers, listOpenWaits } from './unreachable.ts'
 
 const isRoom = ({ bidders }: LostBidders): boolean => bidders.length >= lostBiddersMin
 
-/** With a `saleId`, the loss holds only that sale. A repeated call changes nothing. */
+/** With a `saleId`, the loss keeps only that sale open. A repeated call changes nothing. */
 export function addEarlierLoss(
   state: DomainState,
   hashes: readonly number[],
@@ -35,10 +35,10 @@ export function addEarlierLoss(
   const missing = [...before.missing, ...bidders.slice(before.bidders.length)]
   const loss = { ...before, lostAtMs: Math.max(before.lostAtMs, lostAtMs), bidders, missing }
   state.recovery.noteLostBidders([...lostBidders.filter((one) => one !== known), loss])
-  if (isRoom(loss)) beginHold(state, saleId, { sinceMs: lostAtMs, lostAtMs })
+  if (isRoom(loss)) beginWait(state, saleId, { sinceMs: lostAtMs, lostAtMs })
 }
 
-/** Runs in each heartbeat, after `followHolds`. `returned` are the missing bidders who have reached that server. */
+/** Runs in each heartbeat, after `followWaits`. `returned` are the missing bidders who have reached that server. */
 export function followEarlierLosses(context: ApplyContext, returned: readonly number[] = []): void {
   const { recovery } = context.state
   if (recovery.lostBidders === undefined) return
@@ -62,7 +62,7 @@ function followLoss(
   const missing = loss.missing.filter((bidder) => !returned.has(bidder))
   if (missing.length <= loss.bidders.length / 2) return undefined
 
-  if (loss.untilMs === undefined && listWaitingHolds(state).length === 0)
+  if (loss.untilMs === undefined && listOpenWaits(state).length === 0)
     return { ...loss, missing, untilMs: atMs + longInterruptionMs }
   return missing.length < loss.missing.length ? { ...loss, missing } : loss
 }
@@ -93,11 +93,11 @@ export function findEarlierMissing(state: DomainState): Conducted['missing'] {
   }
 }
 
-/** Hands the running waits to the present rules. A loss did not note whose room it was, so it keeps the lots of its hold. */
+/** Hands the running waits to the present rules. A loss did not note whose room it was, so it keeps the lots of its wait. */
 export function adoptEarlierWaits(state: DomainState): void {
   const { recovery } = state
-  for (const hold of recovery.holds ?? [])
-    if (hold.ordinalAtLoss === undefined) recovery.noteHold(adoptHold(state, hold))
+  for (const wait of recovery.holds ?? [])
+    if (wait.ordinalAtLoss === undefined) recovery.noteBidderWait(adoptWait(state, wait))
 
   if (recovery.lostBidders === undefined) return
   const adopted = listFollowed(state).map((loss) => adoptLoss(state, loss))
@@ -117,20 +117,20 @@ function adoptLoss({ auctions }: DomainState, loss: LostBidders): LostGroup {
   }
   if (untilMs === undefined) return lost
 
-  // A bidder has ended the hold already, and the loss was to be forgotten ten minutes after that.
+  // A bidder has ended the wait already, and the loss was to be forgotten ten minutes after that.
   const reachedMs = Math.max(0, untilMs - longInterruptionMs)
   return { ...lost, stage: 'returning', wait: { reachedMs, untilMs: reachedMs } }
 }
 
 /**
- * A hold did not note which lots existed at its loss, and a lot does not store when it was created. So a hold that is past its ten
+ * A wait did not note which lots existed at its loss, and a lot does not store when it was created. So a wait that is past its ten
  * minutes takes a lot that has opened since the loss for a newer one.
  */
-function adoptHold({ auctions }: DomainState, hold: UnreachableHold): UnreachableHold {
-  if (hold.stage !== 'overdue') return { ...hold, ordinalAtLoss: auctions.made.auctions }
+function adoptWait({ auctions }: DomainState, wait: BidderWait): BidderWait {
+  if (wait.stage !== 'overdue') return { ...wait, ordinalAtLoss: auctions.made.auctions }
 
   let lastOrdinal = 0
   for (const { opensAtMs, ordinal, status } of auctions.all())
-    if (status === 'scheduled' || opensAtMs <= hold.lostAtMs) lastOrdinal = Math.max(lastOrdinal, ordinal)
-  return { ...hold, ordinalAtLoss: lastOrdinal, lastOrdinal }
+    if (status === 'scheduled' || opensAtMs <= wait.lostAtMs) lastOrdinal = Math.max(lastOrdinal, ordinal)
+  return { ...wait, ordinalAtLoss: lastOrdinal, lastOrdinal }
 }

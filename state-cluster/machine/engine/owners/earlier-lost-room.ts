@@ -7,10 +7,10 @@
 import type { ApplyContext, CommandOf } from '../../core/domain.ts'
 import type { RoomLoss, Sale } from '../auctions/sales/sales.ts'
 import { lostBiddersMin, sameLossMs } from './commands.ts'
+import { beginRoomWait, listOpenLots } from './earlier-room-waits.ts'
 import { Batch } from './outage.ts'
 import { extendLots } from './recovery.ts'
 import { findRecoveryMs } from './recovery-time.ts'
-import { beginRoomHold, listOpenLots } from './room-holds.ts'
 
 type Report = CommandOf<'report_lost_bidders'>
 
@@ -27,11 +27,11 @@ export function extendEarlierRoom(context: ApplyContext, sale: Sale, report: Rep
 
   sale.roomLoss = { ...loss, heldUntilMs: untilMs }
   state.changes.touch(sale)
-  if (report.awaitsVisitor) beginRoomHold(state, sale.id, loss.noticedMs)
+  if (report.awaitsVisitor) beginRoomWait(state, sale.id, loss.noticedMs)
 
   const lots = listOpenLots(state, sale, untilMs)
-  const hold = { cause: 'lost_room', untilMs, lastOrdinal: state.auctions.made.auctions } as const
-  const hasFinished = extendLots(context, lots, hold, new Batch(context))
+  const delay = { cause: 'lost_room', untilMs, lastOrdinal: state.auctions.made.auctions } as const
+  const hasFinished = extendLots(context, lots, delay, new Batch(context))
   context.conducting = undefined
   return hasFinished
 }

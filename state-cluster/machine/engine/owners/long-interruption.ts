@@ -5,7 +5,7 @@
  *     no server for ten minutes, or a restore of any length ──► closes that have passed
  *     no server for two hours ────────────────────────────────► also those of the next hour
  *     a clock that is set ahead by as much ───────────────────► the same
- *     no bidder for ten minutes after a loss of bidders ──────► the closes that were held, and each later one
+ *     no bidder for ten minutes after a loss of bidders ──────► the closes that waited, and each later one
  *
  * This runs before the rules for short failures, which then find these lots far from their close. All lots move in one entry,
  * as after a clock shift: no bid has been possible, and none may find its lot overdue.
@@ -36,7 +36,7 @@ import { findRecoveryMs } from './recovery-time.ts'
 
 const veryLongMs = 2 * 3_600_000
 const lastHourMs = 3_600_000
-/** Sales whose holds end at most this far apart have waited for the same failure. */
+/** Sales whose waits end at most this far apart have waited for the same failure. */
 const sameFailureMs = 10_000
 const job = { name: 'postpone_lots' }
 
@@ -120,20 +120,20 @@ export function noticeSkippedTime(context: ApplyContext, fromMs: number): Auctio
   return [...postponed, ...announced].map(({ id }) => id)
 }
 
-/** Moves the closes that room-holds.ts has held since `fromMs`. */
+/** Moves the closes that earlier-room-waits.ts has delayed since `fromMs`. */
 export function postponeUnreachable(context: ApplyContext, sale: Sale, fromMs: number): void {
   const { atMs, state } = context
-  const heldUntilMs = atMs + findRecoveryMs(state)
-  const held = listUnfinishedLots(state, sale).filter(
-    (lot) => lot.status === 'open' && lot.closesAtMs <= heldUntilMs && mayMove(state, lot, atMs),
+  const openUntilMs = atMs + findRecoveryMs(state)
+  const waiting = listUnfinishedLots(state, sale).filter(
+    (lot) => lot.status === 'open' && lot.closesAtMs <= openUntilMs && mayMove(state, lot, atMs),
   )
-  if (held.length === 0) return
+  if (waiting.length === 0) return
 
   context.runJob(job, () => {
     const gap = { fromMs, untilMs: atMs }
     const earlier = state.recovery.longInterruption
     const isSameFailure = earlier?.wasUnreachable && Math.abs(atMs - earlier.gap.untilMs) <= sameFailureMs
-    const lots = postponeSale(context, sale, held, gap) + (isSameFailure ? earlier.lots : 0)
+    const lots = postponeSale(context, sale, waiting, gap) + (isSameFailure ? earlier.lots : 0)
     state.recovery.notePostponement({ gap, lots, singles: 0, wasUnreachable: true })
   })
 }

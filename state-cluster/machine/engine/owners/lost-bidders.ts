@@ -1,10 +1,10 @@
 /**
- * Adds up the bidders who lose their connections together, begins a hold once they are twenty, and keeps lots open while most
+ * Adds up the bidders who lose their connections together, begins a wait once they are twenty, and keeps lots open while most
  * of them are missing.
  *
- *     few ── twenty together ──► lost ── a bidder ends the hold ──► returning ── half are connected ──► back
+ *     few ── twenty together ──► lost ── a bidder ends the wait ──► returning ── half are connected ──► back
  *
- * Lots wait in `lost` for the hold (unreachable.ts), in `returning` for up to five recovery times, and in `back` for one more.
+ * Lots wait in `lost` for the first bidder (unreachable.ts), in `returning` for up to five recovery times, and in `back` for one more.
  * The bidders come from a server's room watch, or from the last heartbeat of a server that has failed or stalled. One cause can
  * do both, so they share a count. Bidders are hashes, so that one who is reported twice counts once.
  * Events: auction_extended (outage).
@@ -35,7 +35,7 @@ import {
 import type { Batch } from './outage.ts'
 import type { LostGroup, ReturnWait } from './recovery-row.ts'
 import { findRecoveryMs, findRenewalLeadMs, findReturnLimitMs } from './recovery-time.ts'
-import { beginHold, covers, extendCovered, followHolds, type HeartbeatReport } from './unreachable.ts'
+import { beginWait, covers, extendCovered, followWaits, type HeartbeatReport } from './unreachable.ts'
 
 interface Vanished {
   readonly hashes: readonly number[]
@@ -45,20 +45,20 @@ interface Vanished {
   readonly seenMs: number
   /** The sale whose room they are. Absent for the bidders of a server. */
   readonly saleId?: SaleId
-  /** The room is counted apart, and its hold covers only its sale. */
+  /** The room is counted apart, and its wait covers only its sale. */
   readonly isApart?: true | undefined
 }
 
-const findHoldId = ({ isApart, saleId }: Pick<Vanished, 'isApart' | 'saleId'>): SaleId | undefined =>
+const findWaitScope = ({ isApart, saleId }: Pick<Vanished, 'isApart' | 'saleId'>): SaleId | undefined =>
   isApart && saleId
 
 /** A repeated call changes nothing. */
 export function addLostBidders(state: DomainState, vanished: Vanished): void {
   const { hashes, isApart, lostAtMs, saleId, seenMs } = vanished
-  const holdId = findHoldId(vanished)
+  const scope = findWaitScope(vanished)
   if (hashes.length === 0 || findRecoveryMs(state) === 0) return
   if (!state.group.has('returning_bidders')) {
-    addEarlierLoss(state, hashes, lostAtMs, holdId)
+    addEarlierLoss(state, hashes, lostAtMs, scope)
     return
   }
 
@@ -66,7 +66,8 @@ export function addLostBidders(state: DomainState, vanished: Vanished): void {
   const { lostGroups = [] } = state.recovery
   const together = lostGroups.filter(
     (one) =>
-      findHoldId(one) === holdId && (one.stage === 'few' || Math.abs(lostAtMs - one.lostAtMs) <= sameLossMs),
+      findWaitScope(one) === scope &&
+      (one.stage === 'few' || Math.abs(lostAtMs - one.lostAtMs) <= sameLossMs),
   )
   const known = together.find((one) => one.saleId === saleId)
   const bidders = [...new Set([...(known?.bidders ?? []), ...hashes])].slice(0, followedBiddersMax)
@@ -86,7 +87,7 @@ export function addLostBidders(state: DomainState, vanished: Vanished): void {
   ])
 
   const lastSeenMs = Math.max(...parts.map((part) => part.seenMs))
-  if (isEnough) beginHold(state, holdId, { sinceMs: lostAtMs, lostAtMs }, lastSeenMs)
+  if (isEnough) beginWait(state, scope, { sinceMs: lostAtMs, lostAtMs }, lastSeenMs)
 }
 
 /** Runs in each heartbeat, before anything closes. Returns false if the batch is full, which also keeps lots from closing. */
@@ -95,7 +96,7 @@ export function followLostBidders(context: ApplyContext, heartbeat: HeartbeatRep
   const { group, recovery } = state
   if (group.has('returning_bidders')) adoptEarlierWaits(state)
 
-  let hasFinished = followHolds(context, heartbeat, batch)
+  let hasFinished = followWaits(context, heartbeat, batch)
   followEarlierLosses(context, heartbeat.returned)
 
   const { lostGroups = [] } = recovery
@@ -122,11 +123,11 @@ function advanceGroup(context: ApplyContext, lost: LostGroup): LostGroup | undef
 }
 
 function awaitFirstBidder({ atMs, state }: ApplyContext, lost: LostGroup): LostGroup | undefined {
-  const hold = state.recovery.findHold(findHoldId(lost))
-  if (hold === undefined) return undefined
-  if (hold.stage !== 'reached') return lost
+  const wait = state.recovery.findBidderWait(findWaitScope(lost))
+  if (wait === undefined) return undefined
+  if (wait.stage !== 'reached') return lost
 
-  const { lastOrdinal = lost.lastOrdinal, untilMs } = hold
+  const { lastOrdinal = lost.lastOrdinal, untilMs } = wait
   return { ...lost, stage: 'returning', lastOrdinal, wait: { reachedMs: atMs, untilMs } }
 }
 

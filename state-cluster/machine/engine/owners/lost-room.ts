@@ -30,10 +30,10 @@ import type { Sale } from '../auctions/sales/sales.ts'
 import { listUnfinishedLots } from '../auctions/sales/sections/terms.ts'
 import { lostBiddersMin, movingBidders } from './commands.ts'
 import { extendEarlierRoom } from './earlier-lost-room.ts'
-import { findWaitLimit } from './held-lots.ts'
 import { addLostBidders } from './lost-bidders.ts'
 import { findRecoveryMs } from './recovery-time.ts'
 import { covers, type Scope } from './unreachable.ts'
+import { findWaitLimit } from './waiting-lots.ts'
 
 type Report = CommandOf<'report_lost_bidders'>
 
@@ -47,7 +47,7 @@ export const reportLostBiddersCommand = declareCommand('report_lost_bidders', 62
   awaitsVisitor: added(mark),
   /** The lost bidders. They take the place of `awaitsVisitor` once the feature `unreachable` is on. */
   hashes: added(movingBidders),
-  /** The seller is not independent, so the loss holds the lots of every sale. */
+  /** The seller is not independent, so the lots of every sale wait. */
   holdsAll: added(mark),
 }).as({
   mayRepeat: true,
@@ -149,15 +149,15 @@ export const roomRecovery = readOfGroup({
   run({ state }, { saleId }) {
     const { recovery, sales } = state
     const applies = (scope: Scope): boolean => coversAnyOf(state, scope, saleId)
-    const holds = [...(recovery.holds ?? []).filter(applies), recovery.findRoomHold(saleId)]
+    const waits = [...(recovery.holds ?? []).filter(applies), recovery.findRoomWait(saleId)]
     const groups = recovery.lostGroups?.filter(applies) ?? []
-    const endsMs = [...holds, ...groups.map(({ wait }) => wait)].map((wait) => wait?.untilMs ?? 0)
+    const endsMs = [...waits, ...groups.map(({ wait }) => wait)].map((wait) => wait?.untilMs ?? 0)
     const untilMs = Math.max(sales.get(saleId)?.roomLoss?.heldUntilMs ?? 0, ...endsMs)
     const leftMs = untilMs - state.group.lastAtMs
     // More than a recovery time is left only if the clock has been set back since.
     if (leftMs <= 0 || leftMs > findRecoveryMs(state)) return {}
 
-    if (holds.some((hold) => hold?.stage === 'lost' || hold?.stage === 'unseen'))
+    if (waits.some((wait) => wait?.stage === 'lost' || wait?.stage === 'unseen'))
       return { untilMs, leftMs, awaitsVisitor: true as const }
     const isMissing = groups.some((lost) => findWaitLimit(state, lost) !== undefined)
     return { untilMs, leftMs, ...(isMissing && { awaitsMissing: true as const }) }

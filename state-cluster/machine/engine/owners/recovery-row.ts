@@ -12,7 +12,7 @@
  *     any state ── notePostponement ──► guests are untold ── noteAnnounced ──► guests are told
  *
  * Nothing closes while it is extending. silence.ts and waits.ts detect short interruptions, and recovery.ts moves the closes.
- * long-interruption.ts does both for long ones. The row also has the holds that wait for a bidder, which unreachable.ts runs,
+ * long-interruption.ts does both for long ones. The row also has the waits for a bidder (stored as `holds`), which unreachable.ts runs,
  * and the bidders whose return lost-bidders.ts follows.
  *
  * Invariant: the row changes only through these transitions, and only a clock shift makes `untilMs` earlier.
@@ -46,7 +46,7 @@ const departure = record('departure', {
   sinceMs: count,
   untilMs: count,
   bidders: list(count),
-  /** Those that its last heartbeat named as able to end a hold. Needs the feature `unreachable`. */
+  /** Those that its last heartbeat named as able to end a wait. Needs the feature `unreachable`. */
   visitors: added(list(count)),
 })
 
@@ -61,7 +61,7 @@ export const longInterruption = record('long interruption', {
 type LongInterruption = ValueOf<typeof longInterruption>
 
 /** A sale that has lost its room, and stays open until `untilMs`. */
-const roomHold = record('hold of a room', {
+const roomWait = record('hold of a room', {
   saleId: id<SaleId>(),
   stage: word({ lost: 1, unseen: 2, visited: 3 }),
   /** The first loss, from which the ten minutes count. */
@@ -72,30 +72,30 @@ const roomHold = record('hold of a room', {
   /** Some of its lots may still need their extension. */
   isExtending: optional(mark),
 })
-export type RoomHold = ValueOf<typeof roomHold>
+export type RoomWait = ValueOf<typeof roomWait>
 
 /** Lots that wait until a bidder reaches a server. unreachable.ts explains the stages. */
-const unreachableHold = record('unreachable hold', {
-  /** Absent if the hold is for every lot. */
+const bidderWait = record('unreachable hold', {
+  /** Absent if the wait is for every lot. */
   saleId: optional(id<SaleId>()),
   stage: word({ lost: 1, unseen: 2, overdue: 3, reached: 4 }),
   /** The first loss, from which the ten minutes count. */
   sinceMs: count,
-  /** The latest loss. Only a bidder who comes later ends the hold. */
+  /** The latest loss. Only a bidder who comes later ends the wait. */
   lostAtMs: count,
   untilMs: count,
   /** No bidder came in the first recovery time, so further time counts against no allowance. */
   wasUnseen: optional(mark),
-  /** The latest auction that the hold covers. Absent while it covers new ones too. */
+  /** The latest auction that the wait covers. Absent while it covers new ones too. */
   lastOrdinal: optional(count),
   /** The latest auction at the loss. Needs the feature `returning_bidders`. */
   ordinalAtLoss: added(count),
 })
-export type UnreachableHold = ValueOf<typeof unreachableHold>
+export type BidderWait = ValueOf<typeof bidderWait>
 
 /** The hashes of bidders who lost their connections together, before the feature `returning_bidders`. */
 const lostBidders = record('lost bidders', {
-  /** Present if the loss holds only this sale. */
+  /** Present if only this sale waits. */
   saleId: optional(id<SaleId>()),
   lostAtMs: count,
   bidders: list(count),
@@ -119,7 +119,7 @@ export type ReturnWait = ValueOf<typeof returnWait>
 const lostGroup = record('lost group', {
   /** The sale whose room they are. Absent for the bidders of servers, for whom every lot waits. */
   saleId: optional(id<SaleId>()),
-  /** The room is counted apart, and its hold covers only its sale. */
+  /** The room is counted apart, and its wait covers only its sale. */
   isApart: optional(mark),
   stage: word({ few: 1, lost: 2, returning: 3, back: 4 }),
   /** Their hashes. */
@@ -154,9 +154,9 @@ const row = record('recovery', {
   longInterruption: added(longInterruption),
   announceAtMs: added(count),
   // This needs the feature `unseen_closes`.
-  roomHolds: added(list(roomHold)),
+  roomHolds: added(list(roomWait)),
   // These need the feature `unreachable`.
-  holds: added(list(unreachableHold)),
+  holds: added(list(bidderWait)),
   latestLossMs: added(count),
   lostBidders: added(list(lostBidders)),
   // These need the feature `returning_bidders`.
@@ -165,7 +165,7 @@ const row = record('recovery', {
 })
 
 /** Auctions up to `lastOrdinal` stay open until `untilMs`. */
-interface Hold {
+interface Delay {
   readonly untilMs: number
   readonly lastOrdinal: number
 }
@@ -195,9 +195,9 @@ export class Recovery extends Stored {
   /** When the guests of postponed sales are told. */
   readonly announceAtMs: number | undefined = undefined
   /** Absent if there are none. */
-  readonly roomHolds: readonly RoomHold[] | undefined = undefined
-  readonly holds: readonly UnreachableHold[] | undefined = undefined
-  /** The latest loss that held every lot. It outlasts its hold, so that a late report from another group begins none. */
+  readonly roomHolds: readonly RoomWait[] | undefined = undefined
+  readonly holds: readonly BidderWait[] | undefined = undefined
+  /** The latest loss that made every lot wait. It outlasts its wait, so that a late report from another group begins none. */
   readonly latestLossMs: number | undefined = undefined
   readonly lostBidders: readonly LostBidders[] | undefined = undefined
   readonly lostGroups: readonly LostGroup[] | undefined = undefined
@@ -210,8 +210,8 @@ export class Recovery extends Stored {
   }
 
   /** A server has failed. Call `awaitClients` next if that has disconnected anybody. */
-  noteFailure(hold: Hold): void {
-    this.hold(hold)
+  noteFailure(delay: Delay): void {
+    this.keepOpen(delay)
     this.change({ isWait: undefined })
   }
 
@@ -221,10 +221,10 @@ export class Recovery extends Stored {
   }
 
   /** Bidders are waiting for a slow or busy server. */
-  noteWait(hold: Hold): void {
+  noteWait(delay: Delay): void {
     // Lots that a failure has still to extend keep their claim to its allowance.
     if (!this.isExtending) this.change({ isWait: true })
-    this.hold(hold)
+    this.keepOpen(delay)
   }
 
   /** Gives clients the whole recovery time again. Call `noteWait` next, so that the lots follow. */
@@ -283,35 +283,35 @@ export class Recovery extends Stored {
     this.change({ announceAtMs: undefined })
   }
 
-  findRoomHold(saleId: SaleId): RoomHold | undefined {
-    return this.roomHolds?.find((hold) => hold.saleId === saleId)
+  findRoomWait(saleId: SaleId): RoomWait | undefined {
+    return this.roomHolds?.find((wait) => wait.saleId === saleId)
   }
 
-  /** Begins or replaces the hold of a sale. */
-  noteRoomHold(hold: RoomHold): void {
-    const others = this.roomHolds?.filter(({ saleId }) => saleId !== hold.saleId) ?? []
-    this.change({ roomHolds: [...others, hold] })
+  /** Begins or replaces the wait of a sale. */
+  noteRoomWait(wait: RoomWait): void {
+    const others = this.roomHolds?.filter(({ saleId }) => saleId !== wait.saleId) ?? []
+    this.change({ roomHolds: [...others, wait] })
   }
 
-  endRoomHold(saleId: SaleId): void {
-    const others = this.roomHolds?.filter((hold) => hold.saleId !== saleId) ?? []
+  endRoomWait(saleId: SaleId): void {
+    const others = this.roomHolds?.filter((wait) => wait.saleId !== saleId) ?? []
     this.change({ roomHolds: others.length === 0 ? undefined : others })
   }
 
-  /** Finds the hold of one sale, or the hold of every lot if `saleId` is undefined. */
-  findHold(saleId: SaleId | undefined): UnreachableHold | undefined {
-    return this.holds?.find((hold) => hold.saleId === saleId)
+  /** Finds the wait of one sale, or the wait of every lot if `saleId` is undefined. */
+  findBidderWait(saleId: SaleId | undefined): BidderWait | undefined {
+    return this.holds?.find((wait) => wait.saleId === saleId)
   }
 
-  /** Begins or replaces a hold. */
-  noteHold(hold: UnreachableHold): void {
-    const others = this.holds?.filter(({ saleId }) => saleId !== hold.saleId) ?? []
-    this.change({ holds: [...others, hold] })
-    if (hold.saleId === undefined) this.change({ latestLossMs: hold.lostAtMs })
+  /** Begins or replaces a wait. */
+  noteBidderWait(wait: BidderWait): void {
+    const others = this.holds?.filter(({ saleId }) => saleId !== wait.saleId) ?? []
+    this.change({ holds: [...others, wait] })
+    if (wait.saleId === undefined) this.change({ latestLossMs: wait.lostAtMs })
   }
 
-  endHold(saleId: SaleId | undefined): void {
-    const others = this.holds?.filter((hold) => hold.saleId !== saleId) ?? []
+  endBidderWait(saleId: SaleId | undefined): void {
+    const others = this.holds?.filter((wait) => wait.saleId !== saleId) ?? []
     this.change({ holds: others.length === 0 ? undefined : others })
   }
 
@@ -342,18 +342,18 @@ export class Recovery extends Stored {
       reconnectingUntilMs: shift(this.reconnectingUntilMs),
       troubleAtMs: this.troubleAtMs && toMs,
       announceAtMs: this.announceAtMs && shift(this.announceAtMs),
-      roomHolds: this.roomHolds?.map((hold) => ({
-        ...hold,
-        sinceMs: keepAge(hold.sinceMs),
-        lostAtMs: keepAge(hold.lostAtMs),
-        untilMs: shift(hold.untilMs),
+      roomHolds: this.roomHolds?.map((wait) => ({
+        ...wait,
+        sinceMs: keepAge(wait.sinceMs),
+        lostAtMs: keepAge(wait.lostAtMs),
+        untilMs: shift(wait.untilMs),
       })),
-      holds: this.holds?.map((hold) => ({
-        ...hold,
+      holds: this.holds?.map((wait) => ({
+        ...wait,
         // The lots that have moved since `sinceMs` must not move again.
-        sinceMs: hold.stage === 'overdue' ? Math.min(hold.sinceMs, toMs) : keepAge(hold.sinceMs),
-        lostAtMs: keepAge(hold.lostAtMs),
-        untilMs: shift(hold.untilMs),
+        sinceMs: wait.stage === 'overdue' ? Math.min(wait.sinceMs, toMs) : keepAge(wait.sinceMs),
+        lostAtMs: keepAge(wait.lostAtMs),
+        untilMs: shift(wait.untilMs),
       })),
       latestLossMs: this.latestLossMs && keepAge(this.latestLossMs),
       lostBidders: this.lostBidders?.map((loss) => ({
@@ -380,7 +380,7 @@ export class Recovery extends Stored {
     })
   }
 
-  private hold({ lastOrdinal, untilMs }: Hold): void {
+  private keepOpen({ lastOrdinal, untilMs }: Delay): void {
     this.change({ untilMs: Math.max(this.untilMs, untilMs), lastOrdinal, isExtending: true })
   }
 

@@ -2,7 +2,7 @@
  * Keeps every lot open for a while after a server has failed, whoever owns the lot, so that bidders can reconnect.
  *
  * silence.ts decides when a server has failed. Call `beginRecovery` then, and `continueRecovery` until it has finished.
- * waits.ts lengthens a recovery for servers that are slow or busy, and lost-room.ts and unreachable.ts hold lots for bidders who are lost.
+ * waits.ts lengthens a recovery for servers that are slow or busy, and lost-room.ts and unreachable.ts delay lots for bidders who are lost.
  * Events: auction_extended (outage).
  *
  * Invariant: a recovery keeps the order of a sale's closes, and never reopens an auction.
@@ -18,13 +18,13 @@ import { Batch, extendClocked, extendForOutage } from './outage.ts'
 import { type DelayCause, findAllowanceMs, findRecoveryMs, spendAllowance } from './recovery-time.ts'
 
 /** Lots up to `lastOrdinal` stay open until `untilMs`, as far as their allowance for `cause` reaches. */
-interface Hold {
+interface Delay {
   readonly cause: DelayCause
   readonly untilMs: number
   readonly lastOrdinal: number
 }
 
-function findGroupHold({ recovery: { isWait, lastOrdinal, untilMs } }: DomainState): Hold {
+function findGroupDelay({ recovery: { isWait, lastOrdinal, untilMs } }: DomainState): Delay {
   return { cause: isWait ? 'wait' : 'failure', untilMs, lastOrdinal }
 }
 
@@ -80,50 +80,50 @@ function extendBatch(context: ApplyContext): boolean {
   if (owners.some(({ outageGapMs }) => outageGapMs > 0)) return false
 
   const affected = owners.flatMap(({ running }) => running.listBefore(recovery.untilMs))
-  return extendLots(context, affected, findGroupHold(context.state), batch)
+  return extendLots(context, affected, findGroupDelay(context.state), batch)
 }
 
 /** Extends open lots in the order in which they fall due. Returns false if the batch is full before the last. */
-export function extendLots(context: ApplyContext, lots: Auction[], hold: Hold, batch: Batch): boolean {
+export function extendLots(context: ApplyContext, lots: Auction[], delay: Delay, batch: Batch): boolean {
   for (const auction of lots.sort((x, y) => x.dueMs - y.dueMs || x.ordinal - y.ordinal)) {
-    const earliestMs = findEarliestDue(context, auction, hold)
+    const earliestMs = findEarliestDue(context, auction, delay)
     if (earliestMs === undefined) continue
     if (!batch.take(auction)) return false
-    if (auction.clock === undefined) extendWithLaterLots(context, auction, earliestMs, hold, batch)
-    else holdPrice(context, auction, earliestMs, hold)
+    if (auction.clock === undefined) extendWithLaterLots(context, auction, earliestMs, delay, batch)
+    else freezePrice(context, auction, earliestMs, delay)
   }
   return true
 }
 
 function extendNamedLots(context: ApplyContext, commands: readonly Command[]): void {
-  const hold = findGroupHold(context.state)
+  const delay = findGroupDelay(context.state)
   for (const command of commands) {
     const id = 'auctionId' in command ? command.auctionId : undefined
     const auction = id === undefined ? undefined : context.state.auctions.inMemory(id)
     if (auction === undefined || !isPastClose(auction, context.atMs)) continue
 
-    const earliestMs = findEarliestDue(context, auction, hold)
+    const earliestMs = findEarliestDue(context, auction, delay)
     if (earliestMs === undefined) continue
-    if (auction.clock !== undefined) holdPrice(context, auction, earliestMs, hold)
+    if (auction.clock !== undefined) freezePrice(context, auction, earliestMs, delay)
     else {
-      moveClose(context, auction, earliestMs, hold)
+      moveClose(context, auction, earliestMs, delay)
       makeRoom(context, auction)
     }
   }
 }
 
 /** When the recovery lets an open auction close, or lower its price. `undefined` if the auction stays as it is. */
-function findEarliestDue({ atMs, state }: ApplyContext, auction: Auction, hold: Hold): number | undefined {
-  if (auction.ordinal > hold.lastOrdinal) return undefined
+function findEarliestDue({ atMs, state }: ApplyContext, auction: Auction, delay: Delay): number | undefined {
+  if (auction.ordinal > delay.lastOrdinal) return undefined
   const fromMs = Math.max(auction.dueMs, atMs)
-  const earliestMs = Math.min(hold.untilMs, fromMs + findAllowanceMs(state, auction, hold.cause))
+  const earliestMs = Math.min(delay.untilMs, fromMs + findAllowanceMs(state, auction, delay.cause))
   return earliestMs > fromMs ? earliestMs : undefined
 }
 
 /** A Dutch auction keeps the price that its clock shows, and its schedule continues afterwards. */
-function holdPrice(context: ApplyContext, auction: Auction, untilMs: number, hold: Hold): void {
+function freezePrice(context: ApplyContext, auction: Auction, untilMs: number, delay: Delay): void {
   const { atMs, state } = context
-  spendAllowance(state, auction, hold.cause, untilMs - Math.max(auction.dueMs, atMs))
+  spendAllowance(state, auction, delay.cause, untilMs - Math.max(auction.dueMs, atMs))
   extendClocked(context, auction, atMs - clockTimeOf(auction, atMs), untilMs - atMs)
 }
 
@@ -132,14 +132,14 @@ function extendWithLaterLots(
   context: ApplyContext,
   first: Auction,
   closesAtMs: number,
-  hold: Hold,
+  delay: Delay,
   batch: Batch,
 ): void {
   const { state } = context
   const staggerMs = termsOfLot(state, first)?.closesEveryMs ?? findRecoveryMs(state)
-  const laterLots = listLaterLots(state, first, hold)
+  const laterLots = listLaterLots(state, first, delay)
   let previous = { fromMs: first.closesAtMs, toMs: closesAtMs }
-  moveClose(context, first, closesAtMs, hold)
+  moveClose(context, first, closesAtMs, delay)
 
   for (const lot of laterLots) {
     const fromMs = lot.closesAtMs
@@ -147,52 +147,52 @@ function extendWithLaterLots(
     if (toMs <= fromMs || toMs > state.limits.closesAtMsMax) break
     // These lots count against the batch, but a full batch does not part them from the first.
     batch.take(lot)
-    moveClose(context, lot, toMs, hold)
+    moveClose(context, lot, toMs, delay)
     previous = { fromMs, toMs }
   }
 
   // The schedule also places the lots that are paused, not open yet, or too many for one step.
   makeRoom(context, first)
-  if (hold.cause !== 'failure') shareWait(state, first)
+  if (delay.cause !== 'failure') shareWait(state, first)
 }
 
 /**
  * The lots of a staggered schedule share one allowance for waits. The schedule moves some of them without spending theirs, such as
- * those behind a closing group, and bidders could then hold each part of the sale in turn.
+ * those behind a closing group, and bidders could then delay each part of the sale in turn.
  */
-function shareWait(state: DomainState, held: Auction): void {
-  const sale = followsSchedule(held) ? state.sales.ofLot(held) : undefined
-  if (sale === undefined || termsOfLot(state, held)?.closesEveryMs === undefined) return
+function shareWait(state: DomainState, delayed: Auction): void {
+  const sale = followsSchedule(delayed) ? state.sales.ofLot(delayed) : undefined
+  if (sale === undefined || termsOfLot(state, delayed)?.closesEveryMs === undefined) return
 
   for (const lot of listUnfinishedLots(state, sale))
-    if (followsSchedule(lot) && lot.terms.section === held.terms.section)
-      spendAllowance(state, lot, 'wait', (held.waitedMs ?? 0) - (lot.waitedMs ?? 0))
+    if (followsSchedule(lot) && lot.terms.section === delayed.terms.section)
+      spendAllowance(state, lot, 'wait', (delayed.waitedMs ?? 0) - (lot.waitedMs ?? 0))
 }
 
 /** The next open lots of the same section of a sale, in order of their closes. */
-function listLaterLots(state: DomainState, first: Auction, hold: Hold): Auction[] {
+function listLaterLots(state: DomainState, first: Auction, delay: Delay): Auction[] {
   const sale = state.sales.ofLot(first)
   if (sale === undefined) return []
   // A lot that this recovery has already moved may have been the earlier one.
-  const isHeld = ({ closesAtMs, recoveredMs = 0, waitedMs = 0 }: Auction): boolean =>
-    (recoveredMs + waitedMs > 0 || hold.cause === 'unreachable') && closesAtMs === hold.untilMs
+  const isDelayed = ({ closesAtMs, recoveredMs = 0, waitedMs = 0 }: Auction): boolean =>
+    (recoveredMs + waitedMs > 0 || delay.cause === 'unreachable') && closesAtMs === delay.untilMs
   return listUnfinishedLots(state, sale)
     .filter(({ clock, status, terms }) => status === 'open' && clock === undefined && !terms.isLive)
     .filter((lot) => lot !== first && lot.terms.section === first.terms.section)
-    .filter((lot) => lot.closesAtMs >= first.closesAtMs && !isHeld(lot))
+    .filter((lot) => lot.closesAtMs >= first.closesAtMs && !isDelayed(lot))
     .sort((x, y) => x.closesAtMs - y.closesAtMs || x.ordinal - y.ordinal)
     .slice(0, state.limits.movedLotsMax)
 }
 
 /**
  * After a failure, only the time within the recovery counts against the lot's limit, so that a lot far down a sale keeps its
- * own. A wait counts in full, because bidders could otherwise hold each lot of a sale in turn.
+ * own. A wait counts in full, because bidders could otherwise delay each lot of a sale in turn.
  */
 function moveClose(
   context: ApplyContext,
   auction: Auction,
   closesAtMs: number,
-  { cause, untilMs }: Hold,
+  { cause, untilMs }: Delay,
 ): void {
   const { atMs, state } = context
   const countedUntilMs = cause === 'failure' ? Math.min(closesAtMs, untilMs) : closesAtMs

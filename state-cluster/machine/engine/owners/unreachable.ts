@@ -1,5 +1,5 @@
 /**
- * Holds the timed lots after bidders have been lost, until a bidder reaches a server. lost-bidders.ts decides when a hold begins.
+ * Keeps the timed lots open after bidders have been lost, until a bidder reaches a server. lost-bidders.ts decides when a wait begins.
  *
  *     lost ── the recovery time runs out ──► unseen ── ten minutes ──► overdue
  *       │                                      │                          │
@@ -7,7 +7,7 @@
  *                                                      ▼
  *     ended ◄── one recovery time ──────────────── reached ── another loss ──► lost, within the same ten minutes
  *
- * Ten minutes after its bidders were last seen, a hold covers only the lots that existed at its loss, and ends with the last one.
+ * Ten minutes after its bidders were last seen, a wait covers only the lots that existed at its loss, and ends with the last one.
  * Each heartbeat applies the stage to the lots as they are then. So a restart, a full batch and a new lot need no rule.
  * Events: auction_extended (outage), and those of a move by days.
  *
@@ -24,7 +24,7 @@ import type { Loss } from './commands.ts'
 import { listUnseenMoves, postponeUnseen } from './long-interruption.ts'
 import type { Batch } from './outage.ts'
 import { extendLots } from './recovery.ts'
-import type { UnreachableHold } from './recovery-row.ts'
+import type { BidderWait } from './recovery-row.ts'
 import { type DelayCause, findRecoveryMs, findRenewalLeadMs } from './recovery-time.ts'
 
 const job = { name: 'recover_lots' }
@@ -39,10 +39,10 @@ export interface Scope {
 }
 
 /**
- * Holds one sale, or every lot if `saleId` is undefined. A loss that is already known changes nothing. `seenMs` is when the
+ * Makes one sale wait, or every lot if `saleId` is undefined. A loss that is already known changes nothing. `seenMs` is when the
  * bidders were last known to be connected.
  */
-export function beginHold(
+export function beginWait(
   state: DomainState,
   saleId: SaleId | undefined,
   loss: Loss,
@@ -50,97 +50,97 @@ export function beginHold(
 ): void {
   const { recovery } = state
   const { lostAtMs } = loss
-  const earlier = recovery.findHold(saleId)
+  const earlier = recovery.findBidderWait(saleId)
   const knownMs = saleId === undefined ? recovery.latestLossMs : earlier?.lostAtMs
   if (lostAtMs <= (knownMs ?? 0)) return
 
   // A proxy that keeps failing must not start the ten minutes again each time.
-  const isSameHold = earlier !== undefined && (earlier.stage !== 'reached' || lostAtMs < earlier.untilMs)
-  const sinceMs = isSameHold ? Math.min(earlier.sinceMs, loss.sinceMs) : loss.sinceMs
+  const isSameWait = earlier !== undefined && (earlier.stage !== 'reached' || lostAtMs < earlier.untilMs)
+  const sinceMs = isSameWait ? Math.min(earlier.sinceMs, loss.sinceMs) : loss.sinceMs
 
   if (earlier !== undefined && earlier.stage !== 'reached') {
-    recovery.noteHold({ ...earlier, sinceMs, lostAtMs })
+    recovery.noteBidderWait({ ...earlier, sinceMs, lostAtMs })
     return
   }
   const untilMs = lostAtMs + findRecoveryMs(state)
   const ordinalAtLoss = state.group.has('returning_bidders') ? state.auctions.made.auctions : undefined
   const lastOrdinal = lostAtMs - seenMs >= longInterruptionMs ? ordinalAtLoss : undefined
-  recovery.noteHold(
+  recovery.noteBidderWait(
     compact({ saleId, stage: 'lost', sinceMs, lostAtMs, untilMs, lastOrdinal, ordinalAtLoss }),
   )
 }
 
 /** Runs in each heartbeat, before anything closes. Returns false if the batch is full, which also keeps lots from closing. */
-export function followHolds(context: ApplyContext, heartbeat: HeartbeatReport, batch: Batch): boolean {
+export function followWaits(context: ApplyContext, heartbeat: HeartbeatReport, batch: Batch): boolean {
   const { atMs, state } = context
   const { recovery } = state
-  adoptRoomHolds(state)
+  adoptRoomWaits(state)
 
   // Each group has its own leader, whose clock may be a little ahead.
   const { lossElsewhere, visitedAtMs = 0 } = heartbeat
   if (lossElsewhere !== undefined)
-    beginHold(state, undefined, { ...lossElsewhere, lostAtMs: Math.min(lossElsewhere.lostAtMs, atMs) })
+    beginWait(state, undefined, { ...lossElsewhere, lostAtMs: Math.min(lossElsewhere.lostAtMs, atMs) })
 
   let hasFinished = true
   for (const before of recovery.holds ?? []) {
-    const hold = advanceHold(context, before, visitedAtMs)
-    if (hold === undefined) {
-      recovery.endHold(before.saleId)
+    const wait = advanceWait(context, before, visitedAtMs)
+    if (wait === undefined) {
+      recovery.endBidderWait(before.saleId)
       continue
     }
-    if (hold !== before) recovery.noteHold(hold)
+    if (wait !== before) recovery.noteBidderWait(wait)
 
-    const cause = hold.wasUnseen ? 'unreachable' : 'lost_room'
-    if (hold.stage === 'overdue') moveByDays(context, hold, before.stage !== 'overdue')
-    else if (!extendCovered(context, hold, hold.untilMs, cause, batch)) hasFinished = false
+    const cause = wait.wasUnseen ? 'unreachable' : 'lost_room'
+    if (wait.stage === 'overdue') moveByDays(context, wait, before.stage !== 'overdue')
+    else if (!extendCovered(context, wait, wait.untilMs, cause, batch)) hasFinished = false
   }
   return hasFinished
 }
 
 /** A sale that was waiting when the feature was switched on keeps its ten minutes. */
-function adoptRoomHolds(state: DomainState): void {
+function adoptRoomWaits(state: DomainState): void {
   if (!state.group.has('unreachable')) return
   for (const { lostAtMs, saleId, sinceMs, stage } of state.recovery.roomHolds ?? []) {
-    if (stage !== 'visited') beginHold(state, undefined, { sinceMs, lostAtMs })
-    state.recovery.endRoomHold(saleId)
+    if (stage !== 'visited') beginWait(state, undefined, { sinceMs, lostAtMs })
+    state.recovery.endRoomWait(saleId)
   }
 }
 
-/** Returns `undefined` once the hold is over. */
-function advanceHold(
+/** Returns `undefined` once the wait is over. */
+function advanceWait(
   { atMs, state }: ApplyContext,
-  hold: UnreachableHold,
+  wait: BidderWait,
   visitedAtMs: number,
-): UnreachableHold | undefined {
+): BidderWait | undefined {
   const recoveryMs = findRecoveryMs(state)
   if (recoveryMs === 0) return undefined
-  if (hold.stage === 'reached') return atMs < hold.untilMs ? hold : undefined
-  if (hold.lastOrdinal !== undefined && !coversTimedLot(state, hold)) return undefined
+  if (wait.stage === 'reached') return atMs < wait.untilMs ? wait : undefined
+  if (wait.lastOrdinal !== undefined && !coversTimedLot(state, wait)) return undefined
 
   // The other bidders need time to follow the first.
-  if (visitedAtMs > hold.lostAtMs)
+  if (visitedAtMs > wait.lostAtMs)
     return {
-      ...hold,
+      ...wait,
       stage: 'reached',
       untilMs: atMs + recoveryMs,
-      lastOrdinal: hold.lastOrdinal ?? state.auctions.made.auctions,
+      lastOrdinal: wait.lastOrdinal ?? state.auctions.made.auctions,
     }
 
-  const isRunningOut = hold.untilMs - atMs < findRenewalLeadMs(state)
-  if (hold.stage === 'overdue' || (hold.stage === 'lost' && !isRunningOut)) return hold
+  const isRunningOut = wait.untilMs - atMs < findRenewalLeadMs(state)
+  if (wait.stage === 'overdue' || (wait.stage === 'lost' && !isRunningOut)) return wait
 
-  const endMs = hold.sinceMs + longInterruptionMs
+  const endMs = wait.sinceMs + longInterruptionMs
   if (atMs >= endMs)
-    return compact({ ...hold, stage: 'overdue', wasUnseen: true, lastOrdinal: hold.ordinalAtLoss })
+    return compact({ ...wait, stage: 'overdue', wasUnseen: true, lastOrdinal: wait.ordinalAtLoss })
 
-  const untilMs = Math.max(hold.untilMs, Math.min(atMs + recoveryMs, endMs))
-  if (hold.stage === 'unseen' && (!isRunningOut || untilMs === hold.untilMs)) return hold
-  return { ...hold, stage: 'unseen', untilMs, wasUnseen: true }
+  const untilMs = Math.max(wait.untilMs, Math.min(atMs + recoveryMs, endMs))
+  if (wait.stage === 'unseen' && (!isRunningOut || untilMs === wait.untilMs)) return wait
+  return { ...wait, stage: 'unseen', untilMs, wasUnseen: true }
 }
 
-function coversTimedLot(state: DomainState, hold: UnreachableHold): boolean {
+function coversTimedLot(state: DomainState, wait: BidderWait): boolean {
   for (const lot of state.auctions.all())
-    if (!lot.hasEnded && !lot.terms.isLive && covers(state, hold, lot)) return true
+    if (!lot.hasEnded && !lot.terms.isLive && covers(state, wait, lot)) return true
   return false
 }
 
@@ -162,12 +162,12 @@ export function extendCovered(
   )
 }
 
-/** The lots that were held move when the ten minutes end, and each later lot when it falls due. */
-function moveByDays(context: ApplyContext, hold: UnreachableHold, hasJustEnded: boolean): void {
+/** The lots that were kept open move when the ten minutes end, and each later lot when it falls due. */
+function moveByDays(context: ApplyContext, wait: BidderWait, hasJustEnded: boolean): void {
   const { atMs, state } = context
   const dueByMs = hasJustEnded ? atMs + findRecoveryMs(state) : atMs
-  const lots = listUnseenMoves(state, hold.sinceMs, dueByMs).filter((lot) => covers(state, hold, lot))
-  if (lots.length > 0) postponeUnseen(context, lots, hold.sinceMs)
+  const lots = listUnseenMoves(state, wait.sinceMs, dueByMs).filter((lot) => covers(state, wait, lot))
+  if (lots.length > 0) postponeUnseen(context, lots, wait.sinceMs)
 }
 
 export function covers({ sales }: DomainState, { lastOrdinal, saleId }: Scope, lot: Auction): boolean {
@@ -184,11 +184,11 @@ export function listDueBefore(state: DomainState, scope: Scope, beforeMs: number
 
 /** Whether a lot must not close yet. It can be overdue only because it has used up its allowance. */
 export function awaitsBidder(state: DomainState, lot: Auction): boolean {
-  const { holds = [] } = state.recovery
-  return holds.some((hold) => hold.stage === 'lost' && covers(state, hold, lot))
+  const waits = state.recovery.holds ?? []
+  return waits.some((wait) => wait.stage === 'lost' && covers(state, wait, lot))
 }
 
-/** The holds that no bidder has ended. */
-export function listWaitingHolds({ recovery }: DomainState): UnreachableHold[] {
+/** The waits that no bidder has ended. */
+export function listOpenWaits({ recovery }: DomainState): BidderWait[] {
   return recovery.holds?.filter(({ stage }) => stage !== 'reached') ?? []
 }

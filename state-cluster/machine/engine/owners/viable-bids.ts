@@ -60,7 +60,7 @@ export const viableBids = readOfGroup({
     bids.map((bid) => isUrgent(state, bid) && isViable(state, sendAsParty(state, bid))),
 })
 
-/** A hold moves the closes of all sales, so a bid that has time for its retry causes none. A live lot can end at any moment. */
+/** A wait moves the closes of all sales, so a bid that has time for its retry causes none. A live lot can end at any moment. */
 function isUrgent(state: DomainState, { auctionId }: RefusedBid): boolean {
   const auction = state.auctions.inMemory(auctionId)
   if (auction === undefined) return false
@@ -78,7 +78,7 @@ function isViable(state: DomainState, bid: RefusedBid): boolean {
   if (!takesBids) return false
 
   const changesEarlierBid = type === 'reveal_bid' || type === 'withdraw_bid' || type === 'lower_maximum'
-  // Operators block bidders to end a flood's hold.
+  // Operators block bidders to end a flood's wait.
   if (changesEarlierBid)
     return auction.bidderOf(subject) !== undefined && refuseBlocked(state, subject) === undefined
 

@@ -8,8 +8,8 @@ import { added, count, id, list, message, optional, type ValueOf } from '../../.
 import type { AuctionId, SaleId, ServerId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../core/domain.ts'
 import { serverStanding, service } from '../auctions/servers.ts'
-import { listHeldLots } from './held-lots.ts'
 import { longInterruption } from './recovery-row.ts'
+import { listWaitingLots } from './waiting-lots.ts'
 import { findWaitReason } from './waits.ts'
 
 /** A server as an owner of auctions of one group. */
@@ -61,7 +61,7 @@ export function ownersView(state: DomainState): OwnersView {
   const reason = findWaitReason(state)
   const { monitorId, token, untilMs } = lease
   const { reconnectingUntilMs } = recovery
-  const { items: unreachableItems, sales: unreachableSales } = listHeldLots(state)
+  const { items: unreachableItems, sales: unreachableSales } = listWaitingLots(state)
   const closes = [
     ...(recovery.lostBidders ?? []).map(({ closedId, lostAtMs }) => ({ auctionId: closedId, lostAtMs })),
     ...recovery.listUnseenCloses(group.lastAtMs),

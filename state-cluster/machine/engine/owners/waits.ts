@@ -36,7 +36,7 @@ export function waitForBidders(context: ApplyContext, commands: readonly Command
 
   judgeDeparture(context, commands)
   renewWait(context, commands)
-  if (!hasHeldBid(context, commands)) return
+  if (!hasDelayedBid(context, commands)) return
 
   const lengthMs = Math.min(findRecoveryMs(state), state.house.settings.outageExtensionMinMs)
   state.recovery.noteWait({ untilMs: context.atMs + lengthMs, lastOrdinal: state.auctions.made.auctions })
@@ -84,7 +84,7 @@ function renewWait(context: ApplyContext, commands?: readonly Command[]): void {
 }
 
 /** Whether a bid would be refused as late, although it may have reached a server in time. */
-function hasHeldBid({ atMs, state }: ApplyContext, commands: readonly Command[]): boolean {
+function hasDelayedBid({ atMs, state }: ApplyContext, commands: readonly Command[]): boolean {
   const deliveredMs = findDeliveredTime(state)
   if (deliveredMs >= atMs || !isAnyLotDue(state, atMs)) return false
 

@@ -17,6 +17,7 @@ import { requested, resent } from '../../core/requested.ts'
 import { jobList } from '../../engine/auctions/sales/commands.ts'
 import { listManagers } from '../../engine/auctions/sales/sales.ts'
 import { publishAct } from '../../engine/house/acts.ts'
+import { bindLotsOfSale } from '../billing/consignors/bind-lots.ts'
 
 export const setSaleStaffCommand = declareCommand('set_sale_staff', 212, {
   ...requested,
@@ -26,6 +27,7 @@ export const setSaleStaffCommand = declareCommand('set_sale_staff', 212, {
   jobs: jobList,
   ...resent,
 }).as({
+  feature: ({ jobs }) => (jobs.includes('cataloguer') ? 'named_acts' : undefined),
   // An old retry must not give back a job that was taken away since.
   request: runOnce(({ jobs, saleId, staffId }) => [saleId, staffId, jobList.encode(jobs)]),
   run(context, command) {
@@ -50,6 +52,7 @@ export const setSaleStaffCommand = declareCommand('set_sale_staff', 212, {
     if (jobs.length > 0) staff.push({ id: staffId, jobs })
     if (auctioneers.length + staff.length > limits.auctioneersMax) return refuse('limit_exceeded')
 
+    bindLotsOfSale(context, sale, sale.terms)
     sale.terms = { ...terms, auctioneers, ...(staff.length > 0 && { staff }) }
     changes.touch(sale)
     const role = operator ? 'operator' : 'seller'

@@ -23,7 +23,8 @@ import { isMarketplaceBook } from './consignors/platform-fee.ts'
 import { headerShape, purchaseShape, purchaseTaxShape, taxesFee } from './events.ts'
 import { givingOf } from './giving/giving.ts'
 import { bookId, recordId } from './ids.ts'
-import { findInvoicing, findNetPrice } from './invoices/follow.ts'
+import { findInvoicing } from './invoices/follow.ts'
+import { measureProceeds } from './invoices/forgone.ts'
 import { invoicesOf } from './invoices/invoice.ts'
 import { paymentState } from './invoices/view.ts'
 import { describeSharing, resolveParty } from './shared-bills.ts'
@@ -79,8 +80,10 @@ export const purchaseViewCodec = message('purchase', {
   sharedWith: added(list(id<SubjectId>())),
   taxesFee,
   payment: added(paymentState),
-  /** The price after credits and discounts, if they have lowered it. */
-  netPrice: added(count),
+  /** The price after credits, discounts and write-offs, if they have lowered it. */
+  raised: added(count),
+  /** What credits and discounts have taken off `total`, if anything. */
+  reduction: added(count),
 })
 export type PurchaseView = ValueOf<typeof purchaseViewCodec>
 
@@ -100,7 +103,7 @@ export function holderIn(book: Book, personId: SubjectId): { paddle?: number; di
 export function purchaseView(book: Book, purchase: Purchase): PurchaseView {
   const { consignorId, lot, voided, ...facts } = purchase
   const { by, ...why } = voided ?? { atMs: 0, reason: '' }
-  const netPrice = Math.max(0, findNetPrice(book, purchase))
+  const { raised, reduction } = measureProceeds(book, purchase.id)
   return {
     ...facts,
     ...(consignorId !== undefined && { consignorId }),
@@ -112,6 +115,7 @@ export function purchaseView(book: Book, purchase: Purchase): PurchaseView {
     ...(hasTestPayment(book, purchase) && { testPayment: true as const }),
     ...findInvoicing(book, purchase),
     payment: findPaymentState(book, purchase),
-    ...(netPrice < purchase.price && { netPrice }),
+    ...(raised < purchase.price && { raised }),
+    ...(reduction > 0 && { reduction }),
   }
 }

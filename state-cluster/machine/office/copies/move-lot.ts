@@ -12,7 +12,7 @@
  */
 
 import { added, count, id, optional, text } from '../../../../lib/wire/codec.ts'
-import type { AuctionId, SaleId, ServerId } from '../../../../protocol/ids.ts'
+import type { AuctionId, SaleId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import { findClass } from '../../../../protocol/sales/charges.ts'
 import { isLotNumber, lotIdOf, lotOfId, placeOfLot } from '../../../../protocol/sales/lots.ts'
 import { declareCommand } from '../../core/command.ts'
@@ -89,7 +89,10 @@ const receiveLotCommand = declareCommand('receive_lot', 675, {
   private: privateFields,
   /** Why staff hold the lot in its old sale. */
   holdReason: added(text()),
+  /** The lot's consignor in its old sale, whomever its field would name today. */
+  consignorId: added(id<SubjectId>()),
 }).as({
+  feature: ({ consignorId }) => consignorId && 'kept_results',
   mayRepeat: true,
   run(context, command) {
     const { from, holdReason, moveId, saleId } = command
@@ -128,7 +131,10 @@ function addLot(
     private: command.private,
     staffRole: sender.operator ? 'operator' : 'seller',
   })
-  return reply.ok ? { lotId } : { refusal: reply.code }
+  if (!reply.ok) return { refusal: reply.code }
+
+  context.state.privates.bindConsignor(lotId, command.consignorId)
+  return { lotId }
 }
 
 function chooseNumber(context: ApplyContext, { lots }: Sale, { firstLot, from }: ReceiveLot): string {

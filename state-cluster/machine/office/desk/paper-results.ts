@@ -13,12 +13,13 @@ import { added, count, mark, number, optional } from '../../../../lib/wire/codec
 import { computeBidWithin, computeLotTotal } from '../../../../protocol/auctions/multiplier.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { type Amount, amountMax, isAmount } from '../../../../protocol/money.ts'
-import type { ApplyContext, CommandOf, Rejected } from '../../core/domain.ts'
+import type { ApplyContext, CommandOf, DomainState, Rejected } from '../../core/domain.ts'
 import { refuse, refuseByTime, refuseState } from '../../core/refuse.ts'
 import { resent } from '../../core/requested.ts'
 import { type Auction, isUnnamed } from '../../engine/auctions/auction.ts'
 import { refuseOtherMultiplier } from '../../engine/auctions/binding.ts'
 import { manageLot } from '../../engine/auctions/sales/auctioneer.ts'
+import { refuseStranger } from '../../engine/auctions/sales/bidder-checks.ts'
 import { managed } from '../../engine/auctions/sales/commands.ts'
 import {
   findHolder,
@@ -28,6 +29,7 @@ import {
   refusePrice,
   sellToNamed,
 } from '../../engine/auctions/sales/live/named-buyer.ts'
+import { findBiddingId } from '../../engine/auctions/sales/party.ts'
 import { declareStaffCommand } from '../../engine/auctions/sales/staff-command.ts'
 import { reason } from '../../engine/house/acts.ts'
 import type { Book } from '../billing/book.ts'
@@ -121,7 +123,7 @@ function endOnPaper(
     setWinHeld(
       context,
       book,
-      { auctionId: auction.id, bidderId: findBilledId(context, book, buyerId) },
+      { auctionId: auction.id, bidderId: findBilledId(context.state, book, buyerId) },
       holdsWin,
     )
   return undefined
@@ -145,7 +147,7 @@ function endWithRemainder(
 
   const book = bookOf(context, auction)
   const lot = factsOfLot(auction)
-  const bidderId = findBilledId(context, book, buyerId)
+  const bidderId = findBilledId(context.state, book, buyerId)
   const price = computeTotal(command)
   const purchase = resell(context, book, {
     lot,
@@ -164,8 +166,45 @@ function endWithRemainder(
 }
 
 /** A paddle may have bid under the id of a partner or of a merged record, but its purchases are its holder's. */
-const findBilledId = ({ state }: ApplyContext, book: Book, bidderId: SubjectId): SubjectId =>
+const findBilledId = (state: DomainState, book: Book, bidderId: SubjectId): SubjectId =>
   state.group.has('own_records') ? resolveParty(book, bidderId).billedId : bidderId
+
+/** Rejects selling a lot that has ended. Without `bidderId`, it checks only that the lot can still be sold. */
+function refuseReplacement(
+  book: Book,
+  auction: Auction,
+  bidderId: SubjectId | undefined,
+  price: Amount,
+): Rejected | undefined {
+  const old = findWinningPurchase(book, auction.id)
+  const taken = refuseUnits(book, auction, 1, old?.id)
+  if (taken !== undefined || bidderId === undefined) return taken
+
+  if (chargesFor(book, factsOfLot(auction), bidderId, price) === undefined) return refuse('amount_invalid')
+  return refuseOverLimit(book, bidderId, price - (old?.bidderId === bidderId ? old.price : 0), 'staff')
+}
+
+/**
+ * How the command would refuse a new result that overrides the bidding and the reserve. `price` is for the whole lot.
+ * A buyer without an approved paddle is not refused, because an import gives them one first.
+ */
+export function foreseeRefusal(
+  state: DomainState,
+  auction: Auction,
+  personId: SubjectId | undefined,
+  price: Amount,
+): Rejected | undefined {
+  const barred = personId && refuseStranger(state, auction, personId)
+  if (barred && barred.code !== 'not_admitted') return barred
+
+  const buyerId = personId && !barred ? findBiddingId(state, auction, personId) : undefined
+  const book = findBookOfLot(state, auction)
+  if (auction.hasEnded)
+    return book && refuseReplacement(book, auction, buyerId && findBilledId(state, book, buyerId), price)
+
+  const unitPrice = Math.ceil(price / countLotUnits(book, auction))
+  return buyerId && refusePrice(state, auction, buyerId, unitPrice)
+}
 
 function replaceResult(
   context: ApplyContext,
@@ -177,21 +216,20 @@ function replaceResult(
   const { amount, multiplier: quantity, reason = defaultReason, subject: by } = command
   const price = computeTotal(command)
   const book = bookOf(context, auction)
-  const bidderId = findBilledId(context, book, buyerId)
+  const bidderId = findBilledId(context.state, book, buyerId)
   const old = findWinningPurchase(book, auction.id)
   // This buyer and price are already recorded, so only a held notice is left to send.
   if (old?.bidderId === bidderId && old.price === price) {
     if (isWinHeld(book, old) && !command.holdsWin) sendWinNotice(context, book, auction, old)
     return undefined
   }
-  const lot = factsOfLot(auction)
-  const charges = chargesFor(book, lot, bidderId, price)
   const refusal =
     refuseLower({ ...command, amount: price }, bidderId, old?.price, old?.bidderId) ??
-    refuseUnits(book, auction, 1, old?.id) ??
-    (charges === undefined ? refuse('amount_invalid') : undefined) ??
-    refuseOverLimit(book, bidderId, price - (old?.bidderId === bidderId ? old.price : 0), 'staff')
+    refuseReplacement(book, auction, bidderId, price)
   if (refusal !== undefined) return refusal
+
+  const lot = factsOfLot(auction)
+  const charges = chargesFor(book, lot, bidderId, price)
   if (isBelowReserve(auction, amount)) publishBelowReserve(context, command)
   const hasConsent = hasPayerConsent(book, auction, { bidderId, price, by })
   resell(context, book, {

@@ -6,6 +6,7 @@
  */
 
 import {
+  added,
   count,
   id,
   integer,
@@ -35,6 +36,7 @@ import { auctionViewCodec } from '../../engine/auctions/view.ts'
 import { viewOf } from '../../engine/auctions/views.ts'
 import { findWinningPurchase } from '../billing/resale/offers.ts'
 import { findBookOfLot } from '../billing/resale/outcome.ts'
+import { previewReopening, reopeningView } from '../billing/resale/reopening.ts'
 
 const holder = message('holder of a paddle', { paddle: count, bidderId: id<SubjectId>(), disclosure })
 
@@ -55,6 +57,7 @@ const deskCodec = message('desk', {
   current: optional(message('current bid', { amount: count, source: bidSource, holder: optional(holder) })),
   writtenBids: list(writtenBid),
   soldBelowReserve: optional(mark),
+  reopening: added(reopeningView),
 })
 type Desk = ValueOf<typeof deskCodec>
 
@@ -99,12 +102,14 @@ const desk = readOfGroup({
     if (auction === undefined || sale === undefined) return undefined
     const view = viewOf(state, auction)
     const current = findCurrent(state, sale, auction)
+    const reopening = previewReopening(state, auction)
     const { reserve } = auction.terms
     return {
       auction: view,
       ...(reserve !== undefined && { reserve }),
       ...(current && { current }),
       writtenBids: listWritten(sale, auction),
+      ...(reopening && { reopening }),
       ...(view.hammerPrice !== undefined &&
         isBelowReserve(auction, view.hammerPrice) && { soldBelowReserve: true }),
     }

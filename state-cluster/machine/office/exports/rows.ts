@@ -54,7 +54,7 @@ function findPurchase({ books }: DomainState, event: Deal): Purchase | undefined
 const dealOf = (
   event: Deal,
   parties: Partial<Pick<Purchase, 'id' | 'payerId' | 'payeeId'>> | undefined,
-): TableRecord<'sales'> => ({
+): Omit<TableRecord<'sales'>, 'title'> => ({
   time: event.atMs,
   what: event.type === 'sale_made' ? 'sold' : 'undone',
   auction: event.auctionId,
@@ -70,9 +70,11 @@ const dealOf = (
 
 function saleOf(event: StreamEvent, state: DomainState): TableRecord<'sales'> | undefined {
   if (!isDeal(event)) return undefined
-  // Newer events have all that is needed, which saves reading the book.
-  if (event.purchaseId === undefined) return dealOf(event, findPurchase(state, event))
-  return { ...dealOf(event, { id: event.purchaseId }), payer: event.payerId, payee: event.payeeId }
+  const purchase = findPurchase(state, event)
+  const { payeeId, payerId, purchaseId: id } = event
+  const deal =
+    id === undefined ? dealOf(event, purchase) : { ...dealOf(event, { id }), payer: payerId, payee: payeeId }
+  return { ...deal, title: purchase?.title ?? state.auctions.get(event.auctionId)?.terms.title }
 }
 
 /** `undefined` if no single rate applies. A margin scheme is not a rate of zero. */

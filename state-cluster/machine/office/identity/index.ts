@@ -8,6 +8,7 @@ import { added, count, flag, id, mark } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { type ByType, declareCommand } from '../../core/command.ts'
 import type { Domain } from '../../core/domain.ts'
+import { followErasure } from '../billing/invoices/erased-recipients.ts'
 import { claimRecordCommands } from './claim-record.ts'
 import { addressProved } from './commands.ts'
 import { ErasedPeople, erasedKind } from './erased.ts'
@@ -27,6 +28,7 @@ const noteErasedCommand = declareCommand('note_erased', 515, { buyerId: id<Subje
     mayRepeat: true,
     run({ state }, { buyerId, isErased }) {
       state.erased.set(buyerId, isErased)
+      followErasure(state, buyerId)
       return { ok: true, type: 'done' }
     },
   },

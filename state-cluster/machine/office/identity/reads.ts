@@ -1,7 +1,7 @@
-/** Reads of merged records, and of the warnings that wait in a record. */
+/** Reads of merged records, of the warnings that wait in a record, and of what outlives an erasure. */
 
-import { added, count, id, list, message, record, text } from '../../../../lib/wire/codec.ts'
-import type { SubjectId } from '../../../../protocol/ids.ts'
+import { added, type Codec, count, id, list, message, record, text } from '../../../../lib/wire/codec.ts'
+import type { GroupId, SubjectId } from '../../../../protocol/ids.ts'
 import { keys, listPeopleKeys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
 import { warningCodec } from '../../engine/buyers/warning.ts'
@@ -58,4 +58,15 @@ const warnings = readOfGroup({
   run: ({ state }, args) => state.buyers.getPresent(args.buyerId)?.warnings ?? [],
 })
 
-export const identityReads = { messageRecords, family, merges, warnings }
+/** When this group deletes the last name and address that these people have on an invoice. 0: it has none. */
+const recipientKeptUntil = readOfGroup({
+  code: 520,
+  args: record('recipient kept until', { groupId: count as Codec<GroupId>, personIds: list(buyerId) }),
+  answer: count,
+  scope: ({ groupId }) => ({ groupId }),
+  dependsOn: ({ personIds }) => personIds.map(keys.accountOf),
+  run: ({ state }, { personIds }) =>
+    Math.max(0, ...personIds.map((one) => state.recipients.findKeptUntil(one))),
+})
+
+export const identityReads = { messageRecords, family, merges, recipientKeptUntil, warnings }

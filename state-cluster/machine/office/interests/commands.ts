@@ -1,17 +1,15 @@
 /**
  * set_interest_notices: a buyer asks for notices of matching auctions, or stops them.
- * note_matches: records that new lots match these buyers' interests. With `delivered_notices`, `note_news` does.
  * queue_matches: puts the next notices that are due into the outbox.
- * note_items_mailed: records that a notice of single items has been mailed. With `delivered_notices`, `note_told` does.
  *
- *   new lots ── note_matches ──► waits in the buyer's row ── queue_matches ──► outbox ──► mail, push
+ *   new lots ── note_news ──► waits in the buyer's row ── queue_matches ──► outbox ──► mail, push
  *
  * Replies: done; set_interest_notices also terms_invalid (unknown buyer). Events: none. Outbox entries: `kindsByLane`.
  * Notices wait in the rows, because thousands in the outbox would fill the publisher's window and hold up all others.
  * Source: docs/internals/spec.md MATCH1 to MATCH4.
  */
-import { count, flag, id, list, optional } from '../../../../lib/wire/codec.ts'
-import type { SaleId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
+import { flag, id } from '../../../../lib/wire/codec.ts'
+import type { ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import { declareCommand } from '../../core/command.ts'
 import type { ApplyContext, DomainState, Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
@@ -20,7 +18,8 @@ import { queueMailEntry } from '../../engine/buyers/mail.ts'
 import { buyersPerCommandMax, channelCommands, setChannel } from './channel-commands.ts'
 import { markQueuedOnChannel, noNotices } from './channel-notices.ts'
 import { earlierLanes } from './earlier-lanes.ts'
-import { addMatch, dropWaiting, isNews, markQueued } from './notices.ts'
+import { markQueued, noteItemsMailedCommand, noteMatchesCommand } from './earlier-notices.ts'
+import { dropWaiting } from './notices.ts'
 
 /** Notices of a lane in the outbox at a time. It is below the publisher's window, and enough to keep a mail server busy. */
 const queuedNoticesMax = 400
@@ -41,9 +40,6 @@ export const listLanes = ({ group }: DomainState): readonly NoticeLane[] =>
 export const countRoom = ({ outbox }: DomainState, lane: NoticeLane): number =>
   queuedNoticesMax - outbox.countOf(kindsByLane[lane])
 
-/** New lots of one sale, or else single items, and when the first and the last of them were created. */
-export const newLotsShape = { saleId: optional(id<SaleId>()), fromMs: count, untilMs: count }
-
 const setInterestNoticesCommand = declareCommand('set_interest_notices', 864, {
   buyerId: id<SubjectId>(),
   isOn: flag,
@@ -55,21 +51,6 @@ const setInterestNoticesCommand = declareCommand('set_interest_notices', 864, {
 
     const notices = { sales: [], ...buyer.interestNotices, isOn }
     buyers.setInterestNotices(buyer, isOn ? notices : dropWaiting(notices))
-    return done
-  },
-})
-
-const noteMatchesCommand = declareCommand('note_matches', 865, {
-  buyerIds: list(id<SubjectId>(), buyersPerCommandMax),
-  ...newLotsShape,
-}).as({
-  mayRepeat: true,
-  run({ state: { buyers } }, command) {
-    for (const buyerId of command.buyerIds) {
-      const buyer = buyers.getPresent(buyerId)
-      if (buyer?.interestNotices !== undefined && isNews(buyer.interestNotices, command))
-        buyers.setInterestNotices(buyer, addMatch(buyer.interestNotices, command))
-    }
     return done
   },
 })
@@ -102,21 +83,6 @@ function queueDue(context: ApplyContext, lane: NoticeLane, through: ServerId): v
     queueMailEntry(context, { kind: kindsByLane[lane], recipient: buyer.id, about: next.saleId, through })
   }
 }
-
-/** Mail can wait long for the quota, so the day between two notices counts from here. */
-const noteItemsMailedCommand = declareCommand('note_items_mailed', 867, { buyerId: id<SubjectId>() }).as({
-  mayRepeat: true,
-  run({ atMs, state: { buyers } }, { buyerId }) {
-    const buyer = buyers.getPresent(buyerId)
-    const notices = buyer?.interestNotices
-    if (buyer !== undefined && notices?.itemsNotice !== undefined)
-      buyers.setInterestNotices(buyer, {
-        ...notices,
-        itemsNotice: { ...notices.itemsNotice, mailedAtMs: atMs },
-      })
-    return done
-  },
-})
 
 export const interestCommands = [
   setInterestNoticesCommand,

@@ -6,6 +6,7 @@ import type { DomainState } from '../../core/domain.ts'
 import type { ReadSource } from '../../core/read.ts'
 import type { Auction } from '../../engine/auctions/auction.ts'
 import type { Shelf, ShelfSearch } from '../../engine/auctions/by-word.ts'
+import { hasKnownClose } from '../../engine/auctions/next-closes.ts'
 import { listPublicShelves, searchLatest } from '../../engine/auctions/word-reads.ts'
 import type { Buyer } from '../../engine/buyers/buyer.ts'
 import {
@@ -31,8 +32,12 @@ export interface ItemsPeriod {
 
 const placeOf = ({ auction }: Found): string => placeOfLot(lotOfId(auction.id)?.number ?? '')
 
-const closesBy = ({ closesAtMs, status, terms }: Auction, byMs: number | undefined): boolean =>
-  byMs === undefined || (!terms.isLive && status !== 'paused' && closesAtMs <= byMs)
+const closesBy = (lot: Auction, byMs: number | undefined): boolean =>
+  byMs === undefined || (hasKnownClose(lot) && lot.closesAtMs <= byMs)
+
+/** Spares a search that would examine every matching lot, and find none. */
+const hasCloseBy = ({ auctions }: DomainState, saleId: SaleId, byMs: number | undefined): boolean =>
+  byMs === undefined || (auctions.nextCloses.findMs(saleId) ?? Number.POSITIVE_INFINITY) <= byMs
 
 export class MatchSearch {
   private readonly states: readonly DomainState[]
@@ -61,6 +66,7 @@ export class MatchSearch {
   /** The first lots that were published, in the order of the catalogue. `closesByMs` leaves only lots with a known close up to then. */
   listInSale(saleId: SaleId, closesByMs?: number): Match[] {
     const found = this.states.flatMap((state) => {
+      if (!hasCloseBy(state, saleId, closesByMs)) return []
       const shelf = state.sales.get(saleId)?.isHidden ? undefined : state.auctions.byWord.findShelf(saleId)
       const search = this.planSearch(state)
       const accepts = (ordinal: number): boolean =>

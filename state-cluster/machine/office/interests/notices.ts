@@ -1,41 +1,8 @@
 /** The changes to a buyer's notices of matching auctions. Each function returns a new value, and changes no state. */
-import type { SaleId } from '../../../../protocol/ids.ts'
 import { dropEmpty } from '../../engine/buyers/contact.ts'
 import type { InterestNotices } from '../../engine/buyers/interests.ts'
 import type { ChannelNotices } from '../../engine/buyers/notice-channels.ts'
 import { joinChannels, keepTold, rememberedSalesMax, shiftChannel } from './channel-notices.ts'
-
-/** New lots of one sale, or else single items, which were created from `fromMs` to `untilMs`. */
-interface NewLots {
-  readonly saleId?: SaleId
-  readonly fromMs: number
-  readonly untilMs: number
-}
-
-/** Whether no notice covers these lots, neither a past one nor one that waits. */
-export function isNews(notices: InterestNotices | undefined, { saleId, untilMs }: NewLots): boolean {
-  if (notices?.isOn !== true) return false
-  if (saleId !== undefined) return !notices.sales.some((sale) => sale.saleId === saleId)
-  return notices.itemsSinceMs === undefined && untilMs > (notices.itemsNotice?.queuedAtMs ?? 0)
-}
-
-export function addMatch(notices: InterestNotices, { fromMs, saleId }: NewLots): InterestNotices {
-  if (saleId === undefined)
-    return { ...notices, itemsSinceMs: Math.max(fromMs, (notices.itemsNotice?.queuedAtMs ?? 0) + 1) }
-  return { ...notices, sales: [...notices.sales, { saleId, matchedAtMs: fromMs }].slice(-rememberedSalesMax) }
-}
-
-export function markQueued(
-  notices: InterestNotices,
-  saleId: SaleId | undefined,
-  atMs: number,
-): InterestNotices {
-  if (saleId !== undefined)
-    return { ...notices, sales: notices.sales.map((sale) => (sale.saleId === saleId ? { saleId } : sale)) }
-
-  const { itemsSinceMs: sinceMs = atMs, ...rest } = notices
-  return { ...rest, itemsNotice: { ...notices.itemsNotice, sinceMs, queuedAtMs: atMs } }
-}
 
 type Channels = Pick<InterestNotices, 'mail' | 'push'>
 

@@ -18,9 +18,9 @@ import { limits } from '../../core/limits.ts'
 import { type Read, type ReadSource, readOfGroup } from '../../core/read.ts'
 import { buyersPerCommandMax, listChannelsToTell, newsShape } from './channel-commands.ts'
 import { findSaleNotice } from './channel-notices.ts'
-import { countRoom, listLanes, newLotsShape } from './commands.ts'
+import { countRoom, listLanes } from './commands.ts'
+import { isNews, newLotsShape } from './earlier-notices.ts'
 import { matches, matchNotice } from './matches.ts'
-import { isNews } from './notices.ts'
 import { findSale, readSaleFacts } from './sale-facts.ts'
 
 /** Subscribers that one read examines, so that it delays no bid. */

@@ -31,17 +31,6 @@ function isCalledOff({ sale, state }: FoundSale): boolean {
   )
 }
 
-/** Leaves out lots that an auctioneer closes, and paused ones, whose close is not known. */
-function findNextCloseMs({ sale, state }: FoundSale): number | undefined {
-  let nextMs: number | undefined
-  for (const id of sale.lotsAfter(undefined, Number.POSITIVE_INFINITY)) {
-    const lot = state.auctions.inMemory(id)
-    if (lot === undefined || lot.hasEnded || lot.terms.isLive || lot.status === 'paused') continue
-    nextMs = Math.min(lot.closesAtMs, nextMs ?? lot.closesAtMs)
-  }
-  return nextMs
-}
-
 /** A sale that has been removed counts as called off. */
 export function readSaleFacts(found: FoundSale | undefined): SaleFacts {
   if (found === undefined) return { end: 'called_off' }
@@ -55,7 +44,8 @@ export function readSaleFacts(found: FoundSale | undefined): SaleFacts {
   return compact({
     opensAtMs: opensAtMs ?? (starts.length > 0 ? Math.min(...starts) : undefined),
     closesAtMs,
-    nextCloseMs: closesAtMs === undefined && mode !== 'live' ? findNextCloseMs(found) : undefined,
+    nextCloseMs:
+      closesAtMs === undefined && mode !== 'live' ? state.auctions.nextCloses.findMs(sale.id) : undefined,
     placeHash: place ? hashPlain(0, place).a >>> 0 : undefined,
   })
 }

@@ -9,7 +9,7 @@
 import type { RecordOf } from '../../../../lib/wire/codec.ts'
 import type { AuctionId } from '../../../../protocol/ids.ts'
 import { lotsRememberedByMail } from '../../../../protocol/office/mail.ts'
-import { isPassingCause, resendDelaysMs, type TextCause } from '../../../../protocol/office/text-kinds.ts'
+import { resendDelaysMs, type TextCause } from '../../../../protocol/office/text-kinds.ts'
 import type { ApplyContext } from '../../core/domain.ts'
 import type { Buyer } from '../../engine/buyers/buyer.ts'
 import type { SentText, sentTextFields, TextHistory } from '../../engine/buyers/mobile.ts'
@@ -134,4 +134,9 @@ function queueCopy(
     price: undefined,
   })
   return true
+}
+
+/** Whether a text that a carrier failed to deliver may arrive at another attempt. */
+function isPassingCause(cause: TextCause): boolean {
+  return ['unavailable', 'unreachable', 'expired'].includes(cause)
 }

@@ -8,6 +8,7 @@
 
 import { count, id, optional, record } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId } from '../../../../../protocol/ids.ts'
+import type { StreamKinds } from '../../../core/domain.ts'
 import type { PlacedEvent, StreamId } from '../../../core/events.ts'
 import { keys } from '../../../core/keys.ts'
 import { type ReadSource, readOfGroup } from '../../../core/read.ts'
@@ -21,20 +22,34 @@ interface Kept {
 
 /** Events of a stream that clients read, after a position, in order, at most `limit`. */
 export function keptAfter(source: ReadSource, stream: StreamId, position: number, limit: number): Kept {
-  const { auctions, retention } = source.state
-  const { removed } = retention
+  const { removed } = source.state.retention
   if (stream.kind === streamCodes.account && position < removed.position)
     return { events: source.eventsAfter(stream, removed.position, limit), removedUntilMs: removed.atMs }
-  // The history of a removed auction leaves the disk block by block, and storage takes a missing block for corruption.
-  // So the state is asked first. A removed auction has no events after the removed position.
-  const isOfAuction = stream.kind === streamCodes.auction || stream.kind === streamCodes.dossier
-  if (
-    isOfAuction &&
-    position < removed.position &&
-    auctions.endOfRemoved(stream.key as AuctionId) !== undefined
-  )
-    return { events: [] }
+  if (position < removed.position && isOfRemovedAuction(source, stream)) return { events: [] }
   return { events: source.eventsAfter(stream, position, limit) }
+}
+
+/** The last `limit` events of a stream up to a position, in order. */
+export function keptUpTo(
+  source: ReadSource,
+  { key, kind }: { readonly kind: keyof StreamKinds; readonly key: string },
+  upTo: number,
+  limit: number,
+): readonly PlacedEvent[] {
+  const { past, retention } = source.state
+  if (isOfRemovedAuction(source, { kind: streamCodes[kind], key })) return []
+  return past
+    .lastEvents(kind, key, limit, upTo)
+    .filter(({ position }) => kind !== 'account' || position > retention.removed.position)
+}
+
+/**
+ * The history of a removed auction leaves the disk block by block, and storage takes a missing block for corruption.
+ * So the state is asked first. A removed auction has no events after the removed position.
+ */
+function isOfRemovedAuction({ state }: ReadSource, { key, kind }: StreamId): boolean {
+  const isOfAuction = kind === streamCodes.auction || kind === streamCodes.dossier
+  return isOfAuction && state.auctions.endOfRemoved(key as AuctionId) !== undefined
 }
 
 /** The end time (epoch ms) of a removed auction, or `undefined` if it still exists or never did. */

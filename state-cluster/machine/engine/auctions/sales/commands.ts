@@ -53,7 +53,7 @@ const picture = record('picture', {
   alt: optional(text()),
 })
 
-export const jobList = list(word({ manager: 1, clerk: 2, cashier: 3, door: 4 }), 4)
+export const jobList = list(word({ manager: 1, clerk: 2, cashier: 3, door: 4, cataloguer: 5 }), 5)
 export const saleStaff = added(list(record('jobs of a person', { id: id<SubjectId>(), jobs: jobList })))
 
 const mode = word({ silent: 1, live: 2 })

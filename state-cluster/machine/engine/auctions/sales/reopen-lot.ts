@@ -3,19 +3,21 @@
  * for its call or its opening time again.
  *
  * Input: the lot, and the seller, an auctioneer of its sale or an operator. Replies: auction ·
- * auction_not_found · not_the_seller · not_a_lot · state_changed (it has not ended, is paid for or was relisted) · bid_binding (sealed and
- * Dutch formats) · sale_moved_on (it is archived or, without the feature `corrections`, not the last to end) ·
+ * auction_not_found · not_the_seller · not_a_lot · state_changed (it has not ended, was relisted, or has later work that `override` omits) ·
+ * bid_binding (sealed and Dutch formats) ·
+ * sale_moved_on (it is archived or, without the feature `corrections`, not the last to end) ·
  * over_limit (for the bidder who would lead again) · limit_exceeded, checked in this order.
  * Events: lot_reopened, lot_changed; private leading and outbid; sale_undone if it was sold; an audit event.
  * Outbox entries: REOPENED_AUCTION.
  *
  * Invariant: everybody who was told of the end is told that it is void, and the hammer price is no longer
  * owed.
- * Source: docs/internals/spec.md CLERK7 to CLERK9.
+ * Source: docs/internals/spec.md CLERK7 to CLERK9, RESALE11.
  */
 
+import { added, list, text } from '../../../../../lib/wire/codec.ts'
 import { computeLotTotal } from '../../../../../protocol/auctions/multiplier.ts'
-import type { SubjectId } from '../../../../../protocol/ids.ts'
+import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import { declareCommand } from '../../../core/command.ts'
 import type { ApplyContext, Rejected, Reply } from '../../../core/domain.ts'
@@ -37,7 +39,13 @@ import { termsOfLot } from './sections/terms.ts'
 import { extendsAlone, findTurn, setTurn } from './turns.ts'
 
 /** Undoes the end of a lot. */
-export const reopenLotCommand = declareCommand('reopen_lot', 121, { ...managed, ...conditions }).as({
+export const reopenLotCommand = declareCommand('reopen_lot', 121, {
+  ...managed,
+  ...conditions,
+  /** The later work on the result that staff have seen, and want undone. */
+  override: added(list(text(32), 32)),
+}).as({
+  feature: ({ override }) => override && 'kept_results',
   request: openLotRequest,
   run: reopenLot,
 })
@@ -47,7 +55,7 @@ export function reopenLot(context: ApplyContext, command: ReopenLot, closesAtMs?
   return manageLot(context, command, (auction) => {
     const { atMs, state } = context
     const sale = state.sales.ofLot(auction) as Sale
-    const refusal = refuseToReopen(context, auction, sale, closesAtMs !== undefined)
+    const refusal = refuseToReopen(context, auction, sale, closesAtMs !== undefined, command.override)
     if (refusal !== undefined) return refusal
     // The previous owner may have left the cluster since.
     const owner = state.servers.ownerFor(auction.owner.id, atMs)
@@ -62,19 +70,24 @@ export function reopenLot(context: ApplyContext, command: ReopenLot, closesAtMs?
   })
 }
 
+/** Whether no lot of the sale has ended or opened since this one ended. */
+export const isLastToEnd = ({ lastOver }: Sale, id: AuctionId): boolean =>
+  lastOver !== undefined && lastOver === lotOfId(id)?.number
+
 function refuseToReopen(
   { state }: ApplyContext,
   auction: Auction,
   sale: Sale,
   isOneOfMany: boolean,
+  override: readonly string[] = [],
 ): Rejected | undefined {
   const { format, id } = auction
   if (!auction.hasEnded) return refuse('state_changed')
   if (format.isSealed || format.schedule !== undefined) return refuse('bid_binding')
-  const isLast = sale.lastOver !== undefined && sale.lastOver === lotOfId(id)?.number
+  const isLast = isLastToEnd(sale, id)
   const isAnyLot = state.group.has('corrections')
   if (!(isLast || isAnyLot) || state.auctions.inMemory(id) === undefined) return refuse('sale_moved_on')
-  const refusal = state.office.refuseReopening(state, auction, isLast && !isOneOfMany)
+  const refusal = state.office.refuseReopening(state, auction, { isLatest: isLast && !isOneOfMany, override })
   if (refusal !== undefined) return refusal
   const { leader, maxBid, price = 0 } = findRestoredLead(auction)
   const paddle = leader && sale.paddleOf(leader.id)

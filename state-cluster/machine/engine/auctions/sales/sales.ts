@@ -169,7 +169,7 @@ export function isLedBy(
 const hasJob = ({ auctioneers, staff = [] }: Staffing, subject: SubjectId): boolean =>
   auctioneers.includes(subject) || staff.some(({ id }) => id === subject)
 
-/** Somebody who is no longer one of the house's people needs a job in the house's sale, even if they created it. */
+/** Somebody who is no longer one of the house's people needs a job in the house's sale, even if they created it. A cataloguer sees no guests. */
 export function showsGuestsTo(
   sale: Sale,
   staffId: SubjectId,
@@ -177,7 +177,11 @@ export function showsGuestsTo(
 ): boolean {
   const needsJob =
     sale.listedAs === undefined ? standing.hasLeftEarlier : sale.listedAs === 'house' && standing.isOutsider
-  return needsJob ? hasJob(sale.terms, staffId) : isLedBy(sale, staffId)
+  if (!needsJob && sale.sellerId === staffId) return true
+
+  const { auctioneers, staff = [] } = sale.terms
+  const jobs = staff.find(({ id }) => id === staffId)?.jobs ?? []
+  return auctioneers.includes(staffId) || jobs.some((job) => job !== 'cataloguer')
 }
 
 /** A sale's sort key, which orders sales oldest first. */

@@ -49,11 +49,18 @@ export function packLotsFor(book: Book, target: Target): string {
   )
 }
 
-export function viewAttempt(book: Book, { begunAtMs, last }: Attempt): AttemptView {
+export const viewAttempt = (book: Book, attempt: Attempt): AttemptView =>
+  viewAttemptWithLots(attempt, packLotsFor(book, attempt.last))
+
+/** For a read about one lot. An attempt for its invoice names no lots there, because listing them costs the whole invoice. */
+export const viewAttemptOfLot = (book: Book, attempt: Attempt): AttemptView =>
+  attempt.last.purchaseId === undefined ? viewAttemptWithLots(attempt, '') : viewAttempt(book, attempt)
+
+function viewAttemptWithLots({ begunAtMs, last }: Attempt, lots: string): AttemptView {
   const { atMs: changedAtMs, kind, pageId, payByMs, reason, status } = last
   return {
     ...viewAbout(last, begunAtMs),
-    ...compact({ kind, status, lots: packLotsFor(book, last), changedAtMs, pageId, reason, payByMs }),
+    ...compact({ kind, status, lots, changedAtMs, pageId, reason, payByMs }),
     ...compact({ isWholeBill: last.isWholeBill, isPart: last.isPart }),
     ...(kind === 'checkout' && compact({ paidBy: last.by })),
   }

@@ -106,6 +106,7 @@ type Timed<Fields> = Fields & { readonly atMs: number }
 
 export class ConsignorAccount {
   readonly consignorId: SubjectId
+  /** The terms that were applied last. Each purchase also keeps its own. */
   terms: CommissionTerms | undefined = undefined
   /** The ids of the live purchases. */
   readonly purchaseIds = new Set<string>()
@@ -159,7 +160,22 @@ interface Share {
   readonly consignorId?: SubjectId | undefined
 }
 
+interface OwnTerms {
+  readonly consignorId: SubjectId
+  readonly terms: CommissionTerms | undefined
+}
+
+/** A new rate of tax sets a commission again without applying any terms. A commission of nothing has no rate. */
+function isOnlyRetaxed(before: Share, after: Omit<Share, 'price'>): boolean {
+  const hasNewRate = before.commissionTax?.basisPoints !== after.commissionTax?.basisPoints
+  return (
+    before.consignorId === after.consignorId && hasNewRate && before.commission > 0 && after.commission > 0
+  )
+}
+
 class Accounts {
+  /** By the id of a purchase, live or void. They are folded from events that earlier releases wrote too. */
+  readonly ownTerms = new Map<string, OwnTerms>()
   readonly byConsignor = new Map<SubjectId, ConsignorAccount>()
   /** By the id of a live purchase. */
   private readonly shares = new Map<string, Share>()
@@ -185,13 +201,16 @@ class Accounts {
     switch (event.type) {
       case 'purchase_recorded':
         this.setShare(event.id, event)
+        this.keepTerms(event.id, event.consignorId, event.replaces)
         break
       case 'purchase_voided':
         this.setShare(event.purchaseId, undefined)
         break
       case 'commission_set': {
-        const price = this.shares.get(event.purchaseId)?.price
-        if (price !== undefined) this.setShare(event.purchaseId, { ...event, price })
+        const before = this.shares.get(event.purchaseId)
+        if (before === undefined) break
+        this.setShare(event.purchaseId, { ...event, price: before.price })
+        if (!isOnlyRetaxed(before, event)) this.keepTerms(event.purchaseId, event.consignorId)
         break
       }
       case 'commission_terms_applied':
@@ -242,6 +261,14 @@ class Accounts {
     return { atMs, due, lots, expenses: [...expenses.values()] }
   }
 
+  /** A purchase has the terms of the one that it replaces for the same consignor, or else those that were just applied. */
+  private keepTerms(purchaseId: string, id: SubjectId | undefined, replaces = ''): void {
+    const inherited = this.ownTerms.get(replaces)
+    if (id === undefined) this.ownTerms.delete(purchaseId)
+    else if (inherited?.consignorId === id) this.ownTerms.set(purchaseId, inherited)
+    else this.ownTerms.set(purchaseId, { consignorId: id, terms: this.byConsignor.get(id)?.terms })
+  }
+
   private noteIssued(id: SubjectId, atMs: number): void {
     const account = this.byConsignor.get(id)
     if (account !== undefined) keepSnapshot(account.snapshots, this.takeSnapshot(account, atMs))
@@ -289,6 +316,10 @@ export const listAccounts = (book: Book): Iterable<ConsignorAccount> => book.par
 /** An empty account if the book does not name this consignor. Get it again after writing to the book. */
 export const findAccount = (book: Book, id: SubjectId): ConsignorAccount =>
   book.part(part).byConsignor.get(id) ?? new ConsignorAccount(id)
+
+/** The terms under which a purchase was sold, or to which staff have repriced it. */
+export const findOwnTerms = (book: Book, purchaseId: string): CommissionTerms | undefined =>
+  book.part(part).ownTerms.get(purchaseId)?.terms
 
 /** The events that changed what is due to a consignor, in order, each with the difference. */
 export function* listDueChanges(book: Book, id: SubjectId): Iterable<readonly [BookEvent, number]> {

@@ -6,12 +6,13 @@
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
 import type { ApplyContext, DomainState } from '../../../core/domain.ts'
+import { readConsignorText } from '../../../engine/auctions/sales/drafts/private-fields.ts'
 import type { Book } from '../book.ts'
 import { findNetCommission } from '../tax/commission-tax.ts'
-import { findAccount, termsApplied } from './accounts.ts'
-import { matchConsignors, readConsignorText } from './own-lots.ts'
+import { findAccount, findOwnTerms, termsApplied } from './accounts.ts'
+import { matchConsignors, pickOnlyMatch } from './own-lots.ts'
 import { findMarketplaceSeller } from './platform-fee.ts'
-import { type CommissionTerms, type Consignor, commissionTerms, computeCommission } from './register.ts'
+import { type CommissionTerms, type Consignor, computeCommission, isSameTerms } from './register.ts'
 
 interface Consigned {
   readonly consignorId: SubjectId
@@ -25,8 +26,7 @@ export function findConsignor(state: DomainState, book: Book, auctionId: Auction
   // A seller must not escape the fee by naming a consignor.
   const seller = findMarketplaceSeller(state, book, auctionId)
   if (seller !== undefined) return seller
-  const [consignor, ...others] = matchLot(state, book, auctionId)
-  return others.length === 0 ? consignor : undefined
+  return pickOnlyMatch(matchLot(state, book, auctionId))
 }
 
 /** Whether a consignor's statement can take one more price without passing the largest amount. */
@@ -40,14 +40,12 @@ export function applyTerms(
   { id: consignorId, terms }: { readonly id: SubjectId; readonly terms: CommissionTerms },
   price: number,
 ): Consigned {
-  const spell = (one: CommissionTerms | undefined): string =>
-    JSON.stringify(one ? commissionTerms.encode(one) : null)
-  if (spell(findAccount(book, consignorId).terms) !== spell(terms))
+  if (!isSameTerms(findAccount(book, consignorId).terms, terms))
     book.write(context, termsApplied, { consignorId, terms })
   return { consignorId, commission: computeCommission(terms, price) }
 }
 
-/** For a purchase that is about to be recorded. One that replaces another keeps the terms of this sale. */
+/** For a purchase that is about to be recorded. One that replaces another inherits its terms. */
 export function commissionOn(
   context: ApplyContext,
   book: Book,
@@ -67,7 +65,11 @@ export function commissionOn(
   const id = (wasLive || isUnmatched ? earlier?.consignorId : undefined) ?? named?.id
   if (id === undefined || !hasRoomFor(book, id, price)) return undefined
   if (earlier?.consignorId !== id) return named && applyTerms(context, book, named, price)
-  const { terms = { bands: [] } } = findAccount(book, id)
+
+  // Before `kept_results`, a replacement took the terms of the consignor's latest sale in the book.
+  const terms = (state.group.has('kept_results')
+    ? findOwnTerms(book, earlier.id)
+    : findAccount(book, id).terms) ?? { bands: [] }
   return {
     consignorId: id,
     commission: earlier.price === price ? findNetCommission(earlier) : computeCommission(terms, price),

@@ -13,16 +13,16 @@ import type { AuctionId } from '../../../../../protocol/ids.ts'
 import { declareCommand } from '../../../core/command.ts'
 import type { ApplyContext, DomainState } from '../../../core/domain.ts'
 import type { PrivateFields } from '../../../engine/auctions/commands.ts'
+import { readConsignorText } from '../../../engine/auctions/sales/drafts/private-fields.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { withBook } from '../book-commands.ts'
 import { bookId, bookIdOfAuction } from '../ids.ts'
 import { setCommission } from '../purchases.ts'
 import { taxCommission } from '../tax/commission-tax.ts'
-import { consignorId } from './accounts.ts'
+import { consignorId, findOwnTerms } from './accounts.ts'
 import { applyTerms, findConsignor, hasRoomFor } from './commission.ts'
-import { readConsignorText } from './own-lots.ts'
 import { isMarketplaceBook } from './platform-fee.ts'
-import { type Consignor, computeCommission } from './register.ts'
+import { type CommissionTerms, type Consignor, computeCommission, isSameTerms } from './register.ts'
 
 const changesPerCommand = 200
 
@@ -37,6 +37,28 @@ export function findLateConsignor(state: DomainState, book: Book, purchase: Purc
   return consignor && hasRoomFor(book, consignor.id, purchase.price) ? consignor : undefined
 }
 
+/** The commission that these terms give a purchase, as its statement would show it. */
+export const computeCommissionUnder = (
+  state: DomainState,
+  book: Book,
+  purchase: Purchase,
+  terms: CommissionTerms,
+): number => taxCommission(state, book, purchase, computeCommission(terms, purchase.price)).commission
+
+/** Whether applying this consignor's current terms would change a purchase. */
+export function needsRepricing(
+  state: DomainState,
+  book: Book,
+  purchase: Purchase,
+  { id, terms }: Consignor,
+): boolean {
+  if (purchase.consignorId !== id || !isLive(purchase) || isMarketplaceBook(state, book)) return false
+  if (purchase.commission !== computeCommissionUnder(state, book, purchase, terms)) return true
+
+  // Two sets of terms can agree at this price, and differ at a corrected one.
+  return state.group.has('kept_results') && !isSameTerms(findOwnTerms(book, purchase.id), terms)
+}
+
 export const linkConsignorsCommand = declareCommand('link_consignors', 289, {
   bookId,
   reprice: optional(consignorId),
@@ -49,13 +71,7 @@ export const linkConsignorsCommand = declareCommand('link_consignors', 289, {
       context.searched(book.purchases.length)
       let changes = 0
       for (const purchase of book.purchases) {
-        const isStale =
-          repriced !== undefined &&
-          !isMarketplaceBook(state, book) &&
-          purchase.consignorId === repriced.id &&
-          isLive(purchase) &&
-          purchase.commission !==
-            taxCommission(state, book, purchase, computeCommission(repriced.terms, purchase.price)).commission
+        const isStale = repriced !== undefined && needsRepricing(state, book, purchase, repriced)
         const consignor = isStale ? repriced : findLateConsignor(state, book, purchase)
         if (consignor === undefined) continue
         if (++changes > changesPerCommand) return { ok: true, type: 'consignors_partly_linked' }

@@ -22,12 +22,14 @@ import {
 } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, GroupId, SubjectId } from '../../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../../protocol/sales/lots.ts'
+import { compact } from '../../../core/compact.ts'
 import type { DomainState } from '../../../core/domain.ts'
 import { placedEvent } from '../../../core/events.ts'
 import { keys, listBookKeys } from '../../../core/keys.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import { chargedTax } from '../../../engine/auctions/sales/charge-classes.ts'
-import { type Book, isLive } from '../book.ts'
+import { readConsignorText } from '../../../engine/auctions/sales/drafts/private-fields.ts'
+import { type Book, isLive, type Purchase } from '../book.ts'
 import { findPaymentState, hasTestPayment } from '../cards/cover.ts'
 import { bookId, ofBook, recordId } from '../ids.ts'
 import { received } from '../invoices/events.ts'
@@ -40,15 +42,15 @@ import {
   consignorId,
   expenseShape,
   findAccount,
+  findOwnTerms,
   listAccounts,
   listSold,
   payoutShape,
   settlementShape,
   takeSnapshot,
 } from './accounts.ts'
-import { matchLot } from './commission.ts'
-import { findLateConsignor, isConsignable } from './link.ts'
-import { readConsignorText } from './own-lots.ts'
+import { findConsignor, matchLot } from './commission.ts'
+import { computeCommissionUnder, findLateConsignor, isConsignable, needsRepricing } from './link.ts'
 import { commissionTerms, consignorRecord } from './register.ts'
 import { findRevision, revisionView } from './revisions.ts'
 import { enteredBySeller } from './sellers-entries.ts'
@@ -103,6 +105,11 @@ const accountCodec = message('account of a consignor', {
       isMarginScheme: added(mark),
       payment: added(paymentState),
       quantity: added(count),
+      terms: added(commissionTerms),
+      /** What the lot's own terms give, if its commission differs from that. */
+      commissionByTerms: added(count),
+      /** The lot's private field now names another consignor. */
+      namesOther: added(mark),
     }),
   ),
   expenses: list(message('expense', { ...expenseShape, atMs: count, tax: added(chargedTax) })),
@@ -118,15 +125,51 @@ const accountCodec = message('account of a consignor', {
   number: added(text()),
   revision: added(revisionView),
   writtenOff: added(count),
+  /** The consignor's current terms, and the total commission under them, if they would change a sold lot. */
+  repricing: added(message('repricing', { terms: commissionTerms, commission: count })),
 })
 export type ConsignorAccountView = ValueOf<typeof accountCodec>
 
-function viewAccount(book: Book, account: ConsignorAccount): ConsignorAccountView {
+/** A purchase's own terms, and the differences that releases before `kept_results` may have left. */
+function viewTerms(
+  state: DomainState,
+  book: Book,
+  purchase: Purchase,
+): Pick<ConsignorAccountView['lots'][number], 'terms' | 'commissionByTerms' | 'namesOther'> {
+  const terms = findOwnTerms(book, purchase.id)
+  const commissionByTerms = terms && computeCommissionUnder(state, book, purchase, terms)
+  const named = findConsignor(state, book, purchase.auctionId)
+  return {
+    ...(terms && { terms }),
+    ...(commissionByTerms !== undefined &&
+      commissionByTerms !== purchase.commission && { commissionByTerms }),
+    ...(named !== undefined && named.id !== purchase.consignorId && { namesOther: true }),
+  }
+}
+
+function previewRepricing(
+  state: DomainState,
+  book: Book,
+  account: ConsignorAccount,
+): ConsignorAccountView['repricing'] {
+  const consignor = state.consignors.get(account.consignorId)
+  const sold = listSold(book, account)
+  if (consignor === undefined || !sold.some((one) => needsRepricing(state, book, one, consignor)))
+    return undefined
+
+  const { terms } = consignor
+  return {
+    terms,
+    commission: sold.reduce((sum, one) => sum + computeCommissionUnder(state, book, one, terms), 0),
+  }
+}
+
+function viewAccount(state: DomainState, book: Book, account: ConsignorAccount): ConsignorAccountView {
   const { balance, commission, consignorId, due, expenseTotal, paidOut, settlement, sold, terms } = account
   const lots = listSold(book, account).map((purchase) => {
     const { auctionId, commission, id: purchaseId, lot, price, title } = purchase
-    const state = findPaymentState(book, purchase)
-    const payment = state === 'paid' && hasTestPayment(book, purchase) ? 'unpaid' : state
+    const booked = findPaymentState(book, purchase)
+    const payment = booked === 'paid' && hasTestPayment(book, purchase) ? 'unpaid' : booked
     return {
       auctionId,
       ...(lot && { lot }),
@@ -139,8 +182,10 @@ function viewAccount(book: Book, account: ConsignorAccount): ConsignorAccountVie
       ...(purchase.quantity > 1 && { quantity: purchase.quantity }),
       isPaid: payment === 'paid',
       payment,
+      ...viewTerms(state, book, purchase),
     }
   })
+  const repricing = previewRepricing(state, book, account)
   const revision = findRevision(book, [...account.snapshots, takeSnapshot(book, account)])
   return {
     consignorId,
@@ -158,6 +203,7 @@ function viewAccount(book: Book, account: ConsignorAccount): ConsignorAccountVie
     ...(account.tax > 0 && { tax: account.tax }),
     ...(account.number && { number: formatNumber(account.number) }),
     ...(revision && { revision }),
+    ...(repricing && { repricing }),
     ...(account.writtenOff > 0 && { writtenOff: account.writtenOff }),
   }
 }
@@ -172,12 +218,13 @@ const consignorAccounts = readOfGroup({
   run({ state }, { after, bookId, consignorId }) {
     const book = state.books.get(bookId)
     if (book === undefined) return { accounts: [] }
-    if (consignorId !== undefined) return { accounts: [viewAccount(book, findAccount(book, consignorId))] }
+    if (consignorId !== undefined)
+      return { accounts: [viewAccount(state, book, findAccount(book, consignorId))] }
     const accounts: ConsignorAccountView[] = []
     let items = 0
     for (const account of [...listAccounts(book)].slice(after)) {
       if (items >= itemsPerRead) return { accounts, next: after + accounts.length }
-      accounts.push(viewAccount(book, account))
+      accounts.push(viewAccount(state, book, account))
       items += 1 + account.purchaseIds.size + account.expenses.size + account.payouts.length
     }
     return { accounts }
@@ -191,6 +238,8 @@ const namingLot = message('lot that names a consignor', {
   matches: list(consignorId),
   isSold: flag,
   outcome: added(word({ withdrawn: 1, returned: 2, carried: 3 })),
+  /** The lot is a draft, or its bidding has not ended. */
+  isPending: added(mark),
 })
 export type NamingLot = ValueOf<typeof namingLot>
 
@@ -265,6 +314,9 @@ const unsoldLots = readOfGroup({
     const limit = itemsPerRead / 5
     const ids =
       book.header.kind === 'auction' ? [bookId as AuctionId] : (book.sale?.lotsAfter(after, limit) ?? [])
+    const pending = new Set(
+      ids.filter((one) => sales.draftOf(one) !== undefined || auctions.inMemory(one)?.hasEnded === false),
+    )
     const lots = ids.flatMap((auctionId) => {
       const lot =
         book.purchasesOfLot(auctionId).some(isLive) || readResales(book).relistings.has(auctionId)
@@ -273,13 +325,11 @@ const unsoldLots = readOfGroup({
       if (lot === undefined || (consignorId !== undefined && !lot.matches.includes(consignorId))) return []
       const title = (sales.draftOf(auctionId) ?? auctions.get(auctionId))?.terms.title ?? ''
       const outcome = findOutcome(state, book, auctionId)
-      return [{ ...lot, title, isSold: false, ...(outcome && { outcome }) }]
+      const isPending = pending.has(auctionId) || undefined
+      return [compact({ ...lot, title, isSold: false, outcome, isPending })]
     })
-    const open = ids.filter(
-      (one) => sales.draftOf(one) !== undefined || auctions.inMemory(one)?.hasEnded === false,
-    ).length
     const next = ids.length === limit ? lotOfId(ids.at(-1) ?? '')?.number : undefined
-    return { lots, open, ...(next && { next }) }
+    return { lots, open: pending.size, ...(next && { next }) }
   },
 })
 

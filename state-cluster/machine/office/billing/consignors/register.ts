@@ -65,6 +65,11 @@ export function computeCommission({ bands, minimum = 0 }: CommissionTerms, price
   return Math.min(price, Math.max(minimum, applyBands(bands, price)))
 }
 
+export function isSameTerms(one: CommissionTerms | undefined, other: CommissionTerms): boolean {
+  const spell = (terms: CommissionTerms): string => JSON.stringify(commissionTerms.encode(terms))
+  return one !== undefined && spell(one) === spell(other)
+}
+
 const codeKey = (code: string): string => foldWords(code).join(' ')
 
 const listKeys = ({ code, names }: Consignor): string[] => [

@@ -3,17 +3,24 @@
  *
  * Replies: done · terms_invalid · state_changed · limit_exceeded · consignor_exists, checked in this order. Events: none.
  *
- * Source: docs/internals/spec.md CONSIGN1.
+ * Source: docs/internals/spec.md CONSIGN1, CONSIGN9.
  */
 
 import { mark, optional } from '../../../../../lib/wire/codec.ts'
 import { chargesFault, noCharges } from '../../../../../protocol/sales/charges.ts'
 import { declareCommand } from '../../../core/command.ts'
+import type { ApplyContext } from '../../../core/domain.ts'
 import { refuse } from '../../../core/refuse.ts'
+import { bindLotsNaming } from './bind-lots.ts'
 import { type Consignor, consignorRecord } from './register.ts'
 
 const done = { ok: true, type: 'done' } as const
 const spell = (consignor: Consignor): string => JSON.stringify(consignorRecord.encode(consignor))
+
+function save(context: ApplyContext, consignor: Consignor): void {
+  bindLotsNaming(context, consignor)
+  context.state.consignors.set(consignor)
+}
 
 /** `isCopy`: the first group has already accepted this version. */
 export const setConsignorCommand = declareCommand('set_consignor', 288, {
@@ -21,15 +28,15 @@ export const setConsignorCommand = declareCommand('set_consignor', 288, {
   isCopy: optional(mark),
 }).as({
   mayRepeat: true,
-  run({ state }, { consignor, isCopy }) {
-    const { consignors, limits } = state
+  run(context, { consignor, isCopy }) {
+    const { consignors, limits } = context.state
     const { id, inMarketplace, ownerId, terms, version } = consignor
     if (version > 2 ** 32 || chargesFault({ ...noCharges, premium: terms.bands }) !== undefined)
       return refuse('terms_invalid')
     const known = consignors.get(id)
     const knownVersion = known?.version ?? 0
     if (isCopy) {
-      if (version > knownVersion) consignors.set(consignor)
+      if (version > knownVersion) save(context, consignor)
       return done
     }
     if (known !== undefined && spell(known) === spell(consignor)) return done
@@ -43,7 +50,7 @@ export const setConsignorCommand = declareCommand('set_consignor', 288, {
     // No lot names a marketplace's seller, so two of them may have one name.
     const field = inMarketplace ? undefined : consignors.findClash(consignor)
     if (field !== undefined) return { ok: false, code: 'consignor_exists', field }
-    consignors.set(consignor)
+    save(context, consignor)
     return done
   },
 })

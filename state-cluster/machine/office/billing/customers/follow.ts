@@ -9,6 +9,7 @@ import type { Book } from '../book.ts'
 import { listAccounts } from '../consignors/accounts.ts'
 import { readFeed } from '../feed.ts'
 import { isInAccounts, isOpen } from './position.ts'
+import { indexUninvoicedItem } from './uninvoiced-items.ts'
 
 export const indexing: Job = { name: 'index_accounts' }
 
@@ -22,7 +23,11 @@ const lacksEvents = ({ group, openAccounts: { progress } }: DomainState): boolea
 const lacksDeposits = ({ group, openAccounts: { progress } }: DomainState): boolean =>
   group.has('one_position') && !progress.hasDeposits
 
-export const needsIndexing = (state: DomainState): boolean => lacksEvents(state) || lacksDeposits(state)
+const lacksSingleItems = ({ group, openAccounts: { progress } }: DomainState): boolean =>
+  group.has('named_acts') && !progress.hasSingleItems
+
+export const needsIndexing = (state: DomainState): boolean =>
+  lacksEvents(state) || lacksDeposits(state) || lacksSingleItems(state)
 
 /** Call at the end of each entry, before the books publish what it wrote. */
 export function indexOpenAccounts(context: ApplyContext): void {
@@ -33,6 +38,7 @@ export function indexOpenAccounts(context: ApplyContext): void {
     context.runJob(indexing, () => {
       if (lacksEvents(state)) indexEarlierEvents(state)
       if (lacksDeposits(state)) indexEarlierDeposits(context)
+      if (lacksSingleItems(state)) indexEarlierItems(state)
     })
   if (books.written.length > 0) indexEvents(state, books.written)
 }
@@ -52,15 +58,26 @@ function indexEarlierEvents(state: DomainState): void {
   state.changes.touch(progress)
 }
 
+/** It writes nothing in a book, so nobody gets a message. Only the books of single items are opened. */
+function indexEarlierItems(state: DomainState): void {
+  const { progress } = state.openAccounts
+  const { events, isEnd, next } = readFeed(state, progress.itemsReadTo ?? 0, eventsPerStep)
+  const sales = events
+    .map(({ event }) => event)
+    .filter((event) => event.type === 'purchase_recorded' && event.auctionId === event.bookId)
+  indexEvents(state, sales)
+
+  if (isEnd) progress.hasSingleItems = true
+  else progress.itemsReadTo = next
+  state.changes.touch(progress)
+}
+
 /** Call this when a paddle's deposit has changed, because the book gets no event for that. */
-export function indexDeposit(
-  { books, group, openAccounts }: DomainState,
-  saleId: SaleId,
-  bidderId: SubjectId,
-): void {
+export function indexDeposit(state: DomainState, saleId: SaleId, bidderId: SubjectId): void {
+  const { books, group, openAccounts } = state
   if (!books.isReady || !group.has('one_position') || !group.has('customer_accounts')) return
   const book = books.getAny(saleId)
-  if (isInAccounts(book)) openAccounts.set(book.id, bidderId, isOpen(book, bidderId))
+  if (isInAccounts(state, book)) openAccounts.set(book.id, bidderId, isOpen(book, bidderId))
 }
 
 function indexEarlierDeposits({ events, state }: ApplyContext): void {
@@ -78,12 +95,17 @@ function indexEarlierDeposits({ events, state }: ApplyContext): void {
 
 type Named = { readonly payerId?: SubjectId; readonly consignorId?: SubjectId | undefined }
 
-function indexEvents({ books, openAccounts }: DomainState, events: readonly BookEvent[]): void {
+function indexEvents(state: DomainState, events: readonly BookEvent[]): void {
+  const { books, group, openAccounts } = state
+  if (group.has('named_acts'))
+    for (const bookId of new Set(events.map((event) => event.bookId)))
+      indexUninvoicedItem(state, books.getAny(bookId))
+
   const touched = new Map<Book, Set<SubjectId | undefined>>()
   const relinked = new Set<Book>()
   for (const event of events) {
     const book = books.getAny(event.bookId)
-    if (!isInAccounts(book)) continue
+    if (!isInAccounts(state, book)) continue
     const people = touched.get(book) ?? new Set()
     const named = (event.type === 'purchase_voided' ? book.purchase(event.purchaseId) : event) as Named
     touched.set(book, people.add(named.payerId).add(named.consignorId))

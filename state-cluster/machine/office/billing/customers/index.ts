@@ -1,5 +1,5 @@
 /**
- * The domain of customers' accounts: the indexes of open balances and of offers, and the legs of transfers between books.
+ * The domain of customers' accounts: the indexes of open balances, of offers and of uninvoiced single items, and the legs of transfers between books.
  *
  * Source: docs/internals/spec.md CUSTOMER1 to CUSTOMER6.
  */
@@ -10,6 +10,7 @@ import * as legs from './legs.ts'
 import { OfferIndex, offeredKind } from './offer-index.ts'
 import { markKind, OpenAccounts, progressKind } from './open-accounts.ts'
 import { postLegCommands } from './post-leg.ts'
+import { UninvoicedItems, uninvoicedItemKind } from './uninvoiced-items.ts'
 
 const commands = [...postLegCommands] as const
 
@@ -22,15 +23,21 @@ export const customers: Domain = {
   firstCode: 720,
   commands,
   events: { billing: [legs.legDecided] },
-  parts: ({ changes }) => ({ openAccounts: new OpenAccounts(changes), offerIndex: new OfferIndex(changes) }),
-  rowKinds: [progressKind, markKind, offeredKind],
-  *rows({ offerIndex, openAccounts }) {
+  parts: ({ changes }) => ({
+    openAccounts: new OpenAccounts(changes),
+    offerIndex: new OfferIndex(changes),
+    uninvoicedItems: new UninvoicedItems(changes),
+  }),
+  rowKinds: [progressKind, markKind, offeredKind, uninvoicedItemKind],
+  *rows({ offerIndex, openAccounts, uninvoicedItems }) {
     yield* openAccounts.rows()
     yield* offerIndex.rows
+    yield* uninvoicedItems.rows()
   },
-  loader: ({ offerIndex, openAccounts }) => ({
+  loader: ({ offerIndex, openAccounts, uninvoicedItems }) => ({
     load({ kind, value }) {
       if (kind === offeredKind) offerIndex.load(value)
+      else if (kind === uninvoicedItemKind) uninvoicedItems.load(value)
       else openAccounts.load(kind, value)
       return true
     },

@@ -33,6 +33,8 @@ const progressRecord = record('index of open accounts', {
   depositsReadTo: added(count),
   offersReadTo: added(count),
   hasOffers: added(mark),
+  itemsReadTo: added(count),
+  hasSingleItems: added(mark),
 })
 /** key: `serial`, so that an account that opens again does not reuse a deleted key. */
 const markRecord = record('open account', { serial: count, bookId, personId: id<SubjectId>() })
@@ -52,6 +54,9 @@ class Progress extends Stored {
   /** Like `readTo` and `isComplete`, for the index of offers (offer-index.ts). */
   offersReadTo?: number
   hasOffers?: true
+  /** The same for the single items that have no invoice, which needs the feature `named_acts`. */
+  itemsReadTo?: number
+  hasSingleItems?: true
 
   reportKeys(touched: TouchedKeys): void {
     touched.add(keys.everything)

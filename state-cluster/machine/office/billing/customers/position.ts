@@ -10,6 +10,7 @@ import { addCapped } from '../../../../../protocol/money.ts'
 import { noPosition } from '../../../../../protocol/office/billing/position-terms.ts'
 import { isPractice } from '../../../../../protocol/sales/practice.ts'
 import { compact } from '../../../core/compact.ts'
+import type { DomainState } from '../../../core/domain.ts'
 import type { Book, BookPart } from '../book.ts'
 import { prepaidBy } from '../cards/cover.ts'
 import { findAccount } from '../consignors/accounts.ts'
@@ -54,12 +55,18 @@ export const positionView = message('position', {
 })
 export type PositionView = ValueOf<typeof positionView>
 
-/** A standalone auction counts from its first invoice, because many are paid for outside Martillo. */
-export function isInAccounts(book: Book): boolean {
+/**
+ * A standalone auction that bears a fee counts from its sale, because the platform collects its money. Any other counts from its
+ * first invoice, because many are paid for outside Martillo.
+ */
+export function isInAccounts({ group }: DomainState, book: Book): boolean {
   if (isPractice(book.id)) return false
   // A deposit writes nothing in the book.
   if (!book.hasHeader) return book.hasOnePosition && (book.sale?.deposits.length ?? 0) > 0
-  return book.described?.kind === 'sale' || book.events.some(({ type }) => type === 'invoice_issued')
+  if (book.described?.kind === 'sale') return true
+
+  const bearsFee = findAccount(book, book.header.sellerId).terms !== undefined
+  return (bearsFee && group.has('named_acts')) || book.events.some(({ type }) => type === 'invoice_issued')
 }
 
 /** Releases before the books recorded no payments, so their purchases are debts only once somebody invoices them. */

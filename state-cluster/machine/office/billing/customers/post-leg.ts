@@ -57,7 +57,7 @@ const postLegCommand = declareCommand('post_leg', 720, {
   mayRepeat: true,
   run(context, command) {
     return withBook(context, command, (book) => {
-      if (!isInAccounts(book)) return refuse('sale_not_found')
+      if (!isInAccounts(context.state, book)) return refuse('sale_not_found')
       const post = command.side === 'invoices' ? postToInvoices : postToStatement
       if (findLeg(book, command) === undefined) post(context, book, command)
       return findLeg(book, command)?.decided.isPosted ? done : refuse('balance_changed')
@@ -157,7 +157,7 @@ const undoLegCommand = declareCommand('undo_leg', 721, {
       // A server may still be sending the leg of a transfer that staff have abandoned.
       if (
         findLeg(book, command) === undefined &&
-        isInAccounts(book) &&
+        isInAccounts(context.state, book) &&
         context.state.group.has('agreed_incidents')
       )
         book.write(context, legDecided, { transferId, leg, by, isPosted: false, records: 0 })

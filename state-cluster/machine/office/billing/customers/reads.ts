@@ -25,6 +25,7 @@ import { entryView, listEntries } from './history.ts'
 import { placeAccount } from './open-accounts.ts'
 import { bookSummaries, offeredBooks } from './person-books.ts'
 import { isInAccounts, type PositionView, positionView, viewPosition } from './position.ts'
+import { uninvoicedItems } from './uninvoiced-items.ts'
 
 const person = id<SubjectId>()
 const accountsPerRead = 500
@@ -83,7 +84,7 @@ const accountHistory = readOfGroup({
   dependsOn: ({ bookId, personId }) => [...listShareKeys(bookId, personId), keys.house],
   run({ state }, args) {
     const book = state.books.get(args.bookId)
-    if (book === undefined || !isInAccounts(book)) return undefined
+    if (book === undefined || !isInAccounts(state, book)) return undefined
     const { disclosure } = holderIn(book, args.personId)
     return { book: bookView(state, book), disclosure, entries: [...listEntries(book, args.personId)] }
   },
@@ -129,4 +130,5 @@ export const customerReads = {
   mergedCustomers,
   offeredBooks,
   openPositions,
+  uninvoicedItems,
 }

@@ -20,6 +20,7 @@ import {
 import { pickMultiplier } from '../../../../../protocol/auctions/multiplier.ts'
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
+import { judgePayment, type PaymentState } from '../../../../../protocol/office/billing/invoice-terms.ts'
 import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import { keys, listBookKeys, listPriceKeys, listShareKeys } from '../../../core/keys.ts'
 import { readOfGroup } from '../../../core/read.ts'
@@ -28,8 +29,10 @@ import type { Book } from '../book.ts'
 import { disclosure } from '../events.ts'
 import { type HeldPledge, heldPledgesOf } from '../guests/held-pledges.ts'
 import { bookId, ofBook, recordId } from '../ids.ts'
-import { listForgone } from '../invoices/forgone.ts'
-import { invoicesOf } from '../invoices/invoice.ts'
+import { listForgone, measureProceeds } from '../invoices/forgone.ts'
+import { type Invoice, invoicesOf, type Line } from '../invoices/invoice.ts'
+import { sumGross } from '../invoices/shares.ts'
+import { paymentState } from '../invoices/view.ts'
 import { resolveParty } from '../shared-bills.ts'
 import { holderIn } from '../view.ts'
 import { appealShape, itemShape, perPerson } from './events.ts'
@@ -58,7 +61,7 @@ function pickTerms<Event extends { type: string; bookId: string; atMs: number; b
   return terms
 }
 
-/** The tallies without what was written off. The book's own tallies keep it, because stock and limits rely on them. */
+/** The tallies without write-offs and uninvoiced discounts. The book's own tallies keep them, because stock and limits rely on them. */
 function countRaised(book: Book) {
   const all = givingOf(book)
   const forgone = [...listForgone(book)].flatMap(([id, price]) => {
@@ -134,8 +137,15 @@ export const pledgeView = message('pledge', {
   at: count,
   status: word({ pledged: 1, invoiced: 2, cancelled: 3, waiting: 4 }),
   invoiceId: optional(recordId),
+  /** The part of `amount` that counts towards the total, if a write-off or an uninvoiced discount has lowered it. */
+  raised: added(count),
+  /** Present once the pledge is invoiced. */
+  payment: added(paymentState),
 })
 export type PledgeView = ValueOf<typeof pledgeView>
+
+const judgeLine = (invoice: Invoice, position: number): PaymentState =>
+  judgePayment(invoice, (invoice.lines[position] as Line).total, sumGross(invoice.leftOf(position)))
 
 function viewPledge(book: Book, { line, status }: Pledge): PledgeView {
   const {
@@ -151,7 +161,9 @@ function viewPledge(book: Book, { line, status }: Pledge): PledgeView {
     tax,
     total,
   } = line
-  const invoiceId = invoicesOf(book).placements.get(id)?.invoice.id
+  const placed = invoicesOf(book).placements.get(id)
+  const invoiceId = placed?.invoice.id
+  const raised = status === 'live' ? measureProceeds(book, id).raised : price
   return {
     id,
     description,
@@ -168,6 +180,8 @@ function viewPledge(book: Book, { line, status }: Pledge): PledgeView {
     ...(quantity !== undefined && { quantity }),
     ...(by !== undefined && { by }),
     ...(invoiceId !== undefined && { invoiceId }),
+    ...(raised < price && { raised }),
+    ...(placed && { payment: judgeLine(placed.invoice, placed.position) }),
   }
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { AuctionId } from '../../../../../protocol/ids.ts'
+import type { AuctionId, GroupId } from '../../../../../protocol/ids.ts'
 import type { BookEvent } from '../../../core/domain.ts'
 import { saleId } from '../../../testing/room.ts'
 import { type Lot, reason, Warehouse } from '../../../testing/warehouse.ts'
@@ -22,6 +22,16 @@ function payByCheque(room: Warehouse): void {
 
 const findLastSold = (room: Warehouse): Lot => (room.state.books.get(saleId) as Book).purchases.at(-1) as Lot
 
+it('the read of one lot does not list the other lots of an invoice that was paid by card', () => {
+  const room = new Warehouse()
+  const lot = room.sell('1', 'ann')
+  room.sell('2', 'ann')
+  const charge = room.charge(room.invoice('ann'), { kind: 'checkout' })
+  room.paid(charge, 'pi_1')
+  expect(charge.attempt?.lots).toBe('1,2')
+  expect(room.readLot(lot)?.attempts).toMatchObject([{ id: charge.attempt?.id, lots: '' }])
+})
+
 describe("AFTER39 a buyer's trouble", () => {
   it("an open dispute holds all of the buyer's lots, and nobody else's, until it is won", () => {
     const room = new Warehouse()
@@ -36,13 +46,59 @@ describe("AFTER39 a buyer's trouble", () => {
     expect(room.listRefusals(...lots)).toEqual(['free', 'free'])
   })
 
-  it('a dispute holds nothing once the buyer has paid again', () => {
+  it.each([
+    ['ann', 'lost', 2],
+    ['ann', 'open', 0],
+    ['bob', 'lost', 0],
+  ])("a purchase by %s beside Ann's %s dispute has %i lots read again", (buyer, status, count) => {
     const room = new Warehouse()
+    const lot = room.sellPaid('1')
+    room.dispute('1', lot)
+    if (status === 'lost') room.dispute('1', lot, status)
+    const readChanges = (after: number) =>
+      handoverReads.changedLots.run([room.group.source], { groupId: 0 as GroupId, after })
+    const { next } = readChanges(0)
+
+    room.sell('2', buyer)
+    expect(readChanges(next).lotIds).toHaveLength(count)
+  })
+
+  it.each([
+    [true, 'disputed'],
+    [false, 'free'],
+  ])('other money does not end an open dispute (kept_results: %s)', (isOn, refusal) => {
+    const room = new Warehouse()
+    room.switchFeature('kept_results', isOn)
     const lot = room.sellPaid('1')
     const invoice = room.invoice('ann')
     room.dispute('1', lot)
     room.paid({}, 'pi_again', { invoiceId: invoice.id, payerId: 'ann', amount: lot.total, lots: '1' })
+    expect(room.listRefusals(lot)).toEqual([refusal])
+
+    room.release(lot)
     expect(room.listRefusals(lot)).toEqual(['free'])
+  })
+
+  it('a dispute follows the partner who paid through an unlink, until its debt is paid', () => {
+    const room = new Warehouse()
+    room.enter('ann', 'bob')
+    room.onBook('link_paddles', { bidderId: 'bob', intoId: 'ann' })
+    const shared = room.sell('1', 'bob')
+    const invoice = room.invoice('ann')
+    room.paid(room.charge(invoice, { kind: 'checkout', by: 'bob' }), 'pi_1')
+    room.dispute('1', shared)
+    expect(room.onBook('unlink_paddle', { bidderId: 'bob' })).toMatchObject({ ok: true })
+
+    const own = room.sell('2', 'bob')
+    room.pay(room.invoice('bob'), own.total)
+    expect(room.listRefusals(shared, own)).toEqual(['disputed', 'disputed'])
+
+    room.release(own)
+    expect(room.listRefusals(own)).toEqual(['free'])
+    room.dispute('1', shared, 'lost')
+    expect(room.listRefusals(own)).toEqual(['disputed'])
+    room.pay(invoice, shared.total)
+    expect(room.listRefusals(shared, own)).toEqual(['free', 'free'])
   })
 
   it('a lost dispute holds them until its debt is paid, and a later win does not revive it', () => {
@@ -133,9 +189,9 @@ describe('AFTER40 a release', () => {
 
 describe.each([true, false])('AFTER40 a release that was given with lasting_holds: %s', (wasOn) => {
   function release(room: Warehouse, lot: Lot): void {
-    room.switchLastingHolds(wasOn)
+    room.switchFeature('lasting_holds', wasOn)
     room.release(lot)
-    room.switchLastingHolds(true)
+    room.switchFeature('lasting_holds', true)
     expect(room.listRefusals(lot)).toEqual(['free'])
   }
 
@@ -196,12 +252,12 @@ describe('AFTER41 a hold by staff', () => {
       const room = new Warehouse()
       room.sell('2', 'bob')
       const lot = room.sell('1', 'ann')
-      room.switchLastingHolds(wasOn)
+      room.switchFeature('lasting_holds', wasOn)
       room.hold(lot)
       expect(room.onBook('correct_purchase', { purchaseId: lot.id, bidderId: 'bob', reason })).toMatchObject({
         ok: true,
       })
-      room.switchLastingHolds(true)
+      room.switchFeature('lasting_holds', true)
 
       const corrected = findLastSold(room)
       room.release(corrected)

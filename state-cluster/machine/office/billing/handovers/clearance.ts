@@ -5,7 +5,6 @@
  */
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
-import type { Position } from '../../../../../protocol/office/billing/position-terms.ts'
 import {
   type BookHold,
   isPaymentHold,
@@ -14,64 +13,23 @@ import {
 } from '../../../../../protocol/office/order-marks.ts'
 import type { DomainState } from '../../../core/domain.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
-import { findParking } from '../cards/cover.ts'
 import { invoicesOf } from '../invoices/invoice.ts'
 import { type LotDebt, LotDebts } from './debts.ts'
-import { isAtStake, listLotDisputes, owesShipping } from './earlier-holds.ts'
+import { judgeByEarlierRules } from './earlier-holds.ts'
+import { findUncoveredTrouble } from './earlier-troubles.ts'
 import type { MeasuredHold } from './events.ts'
+import { listMoneyHolds, type Verdict } from './hold-rules.ts'
 import { listSetOffs, type SetOff } from './set-offs.ts'
 import type { Release } from './setbacks.ts'
-import type { StaffHold } from './staff-holds.ts'
 import { type FarDispute, findTrouble, sumAmounts, sumDebts, type Trouble } from './troubles.ts'
 
-export interface Clearance {
+export interface Clearance extends Pick<Verdict, 'due' | 'isReleased' | 'lateDebt'> {
   /** Absent if the lot may leave. */
   readonly refusal: BookHold | 'void' | 'handed_over' | undefined
   /** Why the lot does not count as paid. It stays after a release or a handover. */
   readonly hold: PaymentHold | undefined
-  readonly due: Amount
-  /** Staff have released the lot, and the release covers all that holds it now. */
-  readonly isReleased: boolean
   /** What staff wrote, if `refusal` is their hold. */
   readonly holdReason?: string | undefined
-  /** A debt beyond the release, or a lost dispute. Staff must hear of it even if the lot has left. */
-  readonly lateDebt?: 'unpaid' | 'disputed' | undefined
-}
-
-interface JudgedLot extends LotDebt {
-  readonly book: Book
-  readonly purchase: Purchase
-  readonly isDisputed: boolean
-  readonly hasUnpaidShipping: boolean
-}
-
-interface Verdict extends Pick<Clearance, 'due' | 'isReleased' | 'lateDebt'> {
-  /** The gravest first. */
-  readonly holds: readonly MoneyHold[]
-  /** The holds that no release lifts. */
-  readonly unreleased: readonly MoneyHold[]
-  readonly staffHold: StaffHold | undefined
-}
-
-type HoldRule = (lot: JudgedLot) => readonly (MoneyHold | false)[]
-
-const holdsNothing: HoldRule = () => []
-
-/** How each part of the payer's position holds a lot, the gravest first. A new part does not compile until it has a rule. */
-const holdRules: Readonly<Record<keyof Position, HoldRule>> = {
-  disputed: ({ isDisputed }) => [isDisputed && 'disputed'],
-  writtenOff: ({ isWrittenOff }) => [isWrittenOff && 'written_off'],
-  waiting: ({ book, due, purchase }) => [due > 0 && Boolean(findParking(book, [purchase])) && 'unmatched'],
-  toAsk: ({ due, hasUnpaidShipping }) => [due > 0 && 'unpaid', hasUnpaidShipping && 'shipping'],
-  toRefund: holdsNothing,
-  // This credit already covers the dispute for which it is withheld.
-  withheld: holdsNothing,
-}
-
-/** The holds that a release can lift, the gravest first. */
-function listMoneyHolds(lot: JudgedLot): MoneyHold[] {
-  const holds = Object.values(holdRules).flatMap((rule) => rule(lot).filter((hold) => hold !== false))
-  return lot.purchase.total > 0 && lot.cost <= 0 ? ['credited', ...holds] : holds
 }
 
 /** Use it for one read or command only, and not across a write. */
@@ -79,6 +37,7 @@ export class Clearances {
   readonly hasLastingHolds: boolean
   private readonly debts: LotDebts
   private readonly hasHeldLots: boolean
+  private readonly hasKeptResults: boolean
   private readonly farDisputes: readonly FarDispute[]
   private readonly troubles = new Map<SubjectId, Trouble>()
 
@@ -87,6 +46,7 @@ export class Clearances {
     this.debts = new LotDebts(book)
     this.hasHeldLots = state.group.has('held_lots')
     this.hasLastingHolds = state.group.has('lasting_holds')
+    this.hasKeptResults = state.group.has('kept_results')
     this.farDisputes = farDisputes
   }
 
@@ -96,7 +56,9 @@ export class Clearances {
     if (!isLive(purchase))
       return { refusal: 'void', hold: undefined, due: 0, isReleased: invoices.lineages.get(id).isReleased }
 
-    const verdict = this.hasLastingHolds ? this.judge(purchase) : this.judgeByEarlierRules(purchase)
+    const verdict = this.hasLastingHolds
+      ? this.judge(purchase)
+      : judgeByEarlierRules(this.debts, purchase, this.hasHeldLots)
     const { holds, staffHold, unreleased, ...rest } = verdict
     const isLost = invoices.lost.has(id)
     const facts = { ...rest, hold: isLost ? 'lost' : holds.find((one) => isPaymentHold(one)) } as const
@@ -133,7 +95,14 @@ export class Clearances {
 
   /** For a release from before `lasting_holds`. */
   owesOnlyShipping(purchase: Purchase): boolean {
-    return this.judgeByEarlierRules(purchase).holds[0] === 'shipping'
+    return judgeByEarlierRules(this.debts, purchase, this.hasHeldLots).holds[0] === 'shipping'
+  }
+
+  findTrouble(payerId: SubjectId): Trouble {
+    const find = this.hasKeptResults ? findTrouble : findUncoveredTrouble
+    const trouble = this.troubles.get(payerId) ?? find(this.debts, payerId)
+    this.troubles.set(payerId, trouble)
+    return trouble
   }
 
   private judge(purchase: Purchase): Verdict {
@@ -190,38 +159,11 @@ export class Clearances {
     return hold === 'shipping' || purchase.total <= (book.purchase(purchaseId) as Purchase).total
   }
 
-  private findTrouble(payerId: SubjectId): Trouble {
-    const trouble = this.troubles.get(payerId) ?? findTrouble(this.debts, payerId)
-    this.troubles.set(payerId, trouble)
-    return trouble
-  }
-
   private hasLostDispute(payerId: SubjectId): boolean {
     return this.findTrouble(payerId).lost > 0 || this.farDisputes.some(({ isLost }) => isLost)
   }
 
   private sumFarDisputes(): Amount {
     return sumAmounts(this.farDisputes.map(({ amount }) => amount))
-  }
-
-  private judgeByEarlierRules(purchase: Purchase): Verdict {
-    const { debts, hasHeldLots } = this
-    const { lineages } = invoicesOf(debts.book)
-    const debt = debts.measure(purchase)
-    const disputes = hasHeldLots ? listLotDisputes(debts, purchase, debt.cost) : []
-    const holds = listMoneyHolds({
-      ...debt,
-      book: debts.book,
-      purchase,
-      isDisputed: isAtStake(debts, purchase, disputes),
-      hasUnpaidShipping: hasHeldLots && debt.due === 0 && owesShipping(debts, purchase),
-    })
-
-    const { staffHold, isReleased: wasReleased, isReleasedForShipping } = lineages.get(purchase.id)
-    const isOvertaken =
-      disputes.some(({ last }) => !lineages.isReleasedAfter(purchase.id, last.id)) ||
-      (isReleasedForShipping === true && holds.some((hold) => hold !== 'shipping'))
-    const isReleased = wasReleased && !isOvertaken
-    return { due: debt.due, holds, unreleased: isReleased ? [] : holds, isReleased, staffHold }
   }
 }

@@ -7,7 +7,7 @@ import { invoiceReads } from '../invoices/reads.ts'
 
 function openWarehouse(): Warehouse {
   const room = new Warehouse()
-  room.switchLastingHolds(false)
+  room.switchFeature('lasting_holds', false)
   return room
 }
 

@@ -11,6 +11,27 @@ import { type Invoice, invoicesOf, type Line } from '../invoices/invoice.ts'
 import { findNextPosition } from '../invoices/position.ts'
 import { sumGross } from '../invoices/shares.ts'
 import { findEarlierInvoice, isShipping, type LotDebts } from './debts.ts'
+import { listMoneyHolds, type Verdict } from './hold-rules.ts'
+
+export function judgeByEarlierRules(debts: LotDebts, purchase: Purchase, hasHeldLots: boolean): Verdict {
+  const { lineages } = invoicesOf(debts.book)
+  const debt = debts.measure(purchase)
+  const disputes = hasHeldLots ? listLotDisputes(debts, purchase, debt.cost) : []
+  const holds = listMoneyHolds({
+    ...debt,
+    book: debts.book,
+    purchase,
+    isDisputed: isAtStake(debts, purchase, disputes),
+    hasUnpaidShipping: hasHeldLots && debt.due === 0 && owesShipping(debts, purchase),
+  })
+
+  const { staffHold, isReleased: wasReleased, isReleasedForShipping } = lineages.get(purchase.id)
+  const isOvertaken =
+    disputes.some(({ last }) => !lineages.isReleasedAfter(purchase.id, last.id)) ||
+    (isReleasedForShipping === true && holds.some((hold) => hold !== 'shipping'))
+  const isReleased = wasReleased && !isOvertaken
+  return { due: debt.due, holds, unreleased: isReleased ? [] : holds, isReleased, staffHold }
+}
 
 const listDisputes = ({ net, returns }: Payment): Return[] =>
   returns.filter(({ last: { status } }) => status === 'lost' || (status === 'open' && net > 0))
@@ -21,7 +42,7 @@ const sumNet = (payments: readonly Payment[]): number =>
   payments.reduce((sum, { net }) => sum + Math.max(0, net), 0)
 
 /** The disputes that are open or lost. `cost` is what the lot costs now. */
-export function listLotDisputes(debts: LotDebts, purchase: Purchase, cost: number): Return[] {
+function listLotDisputes(debts: LotDebts, purchase: Purchase, cost: number): Return[] {
   const { book } = debts
   if (!invoicesOf(book).lineages.hasDisputes) return []
 
@@ -75,7 +96,7 @@ function sumNamedLots(book: Book, invoice: Invoice, { lots }: Payment): number {
 }
 
 /** Whether losing an open dispute would leave a debt. Merged accounts share their credit. */
-export function isAtStake(debts: LotDebts, purchase: Purchase, disputes: readonly Return[]): boolean {
+function isAtStake(debts: LotDebts, purchase: Purchase, disputes: readonly Return[]): boolean {
   if (!disputes.some(({ last }) => last.status === 'open')) return false
   const family = invoicesOf(debts.book).byPayer.get(purchase.payerId)?.family ?? []
   return family.some(({ payerId }) => (debts.findPosition(payerId).disputed ?? 0) > 0)
@@ -98,7 +119,7 @@ function listUnpaidShipping(debts: LotDebts, invoice: Invoice): Line[] {
  * Shipping belongs to the lots of its invoice, or of the next one if it is not invoiced yet. Without such lots, it was added
  * for those that the payer had already bought.
  */
-export function owesShipping(debts: LotDebts, { id, payerId, soldAtMs }: Purchase): boolean {
+function owesShipping(debts: LotDebts, { id, payerId, soldAtMs }: Purchase): boolean {
   const { byPayer, placements } = invoicesOf(debts.book)
   const account = byPayer.get(payerId)
   const own = placements.get(id)?.invoice

@@ -22,14 +22,15 @@ import { allBookKeys, listBookKeys } from '../../../core/keys.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import type { Book, Purchase } from '../book.ts'
 import { invoiceOf, listLotPayments, listPayers, spareOf } from '../cards/cover.ts'
+import type { Payment } from '../cards/records.ts'
 import { attemptView, providerPaymentView } from '../cards/view.ts'
-import { viewAttempt, viewProviderPayment } from '../cards/views.ts'
+import { viewAttemptOfLot, viewProviderPayment } from '../cards/views.ts'
 import { joinChanges, resolveChange } from '../changes.ts'
 import { type BookChange, describeChange } from '../concerns.ts'
 import { purchaseShape } from '../events.ts'
 import { readFeed } from '../feed.ts'
 import { bookId, ofBook, recordId } from '../ids.ts'
-import { fundsOf } from '../invoices/funds.ts'
+import { fundsOf, type Origin } from '../invoices/funds.ts'
 import { invoicesOf } from '../invoices/invoice.ts'
 import { findBillPosition, findInvoicePosition, findPosition } from '../invoices/position.ts'
 import { handover, lotHoldCodes, payerPosition, paymentHoldCodes, setOffs } from '../invoices/view.ts'
@@ -38,7 +39,7 @@ import { Clearances } from './clearance.ts'
 import { LotDebts } from './debts.ts'
 import { releasePlan } from './release.ts'
 import { listSetOffs, undoneSetOffView, viewUndoneSetOff } from './set-offs.ts'
-import { farDispute, findTrouble, listBookDisputes, toFarDispute } from './troubles.ts'
+import { farDispute, listBookDisputes, toFarDispute } from './troubles.ts'
 
 const soldLotView = message('sold lot', {
   /** The purchases of its lineage, oldest first. The other fields describe the last. */
@@ -55,7 +56,7 @@ const soldLotView = message('sold lot', {
   position: optional(payerPosition),
   /** The lot is void or lost, and money that was paid for it has yet to go back. */
   isRefundDue: flag,
-  /** The attempts to pay for its purchases or its invoice, oldest first. */
+  /** The attempts to pay for its purchases or its invoice, oldest first. Those for its invoice have empty `lots`. */
   attempts: list(attemptView),
   payments: list(providerPaymentView),
   /** The orders whose simulated delivery was undone. */
@@ -122,7 +123,7 @@ function viewSoldLot(state: DomainState, book: Book, wanted: ValueOf<typeof sold
     invoiceId,
     position: withPosition ? findShownPosition(book, latest) : undefined,
     isRefundDue: isGone && (hasCredit || payments.some((one) => spareOf(book, one) > 0)),
-    attempts: attempts.map((one) => viewAttempt(book, one)),
+    attempts: attempts.map((one) => viewAttemptOfLot(book, one)),
     payments: payments.map((one) => viewProviderPayment(book, one)),
     undoneOrderIds: undoneDeliveries?.map(({ orderId }) => orderId),
     hasLastingHolds: clearances.hasLastingHolds || undefined,
@@ -145,7 +146,7 @@ const soldLot = readOfGroup({
   },
 })
 
-/** The disputes of one payment that no other money covers. `paymentId` is that of a fund that a set-off drew from `payerId`. */
+/** The disputes of one payment that still hold lots. `paymentId` is that of a fund that a set-off drew from `payerId`. */
 const fundDisputes = readOfGroup({
   code: 835,
   args: record('disputes of a fund', { bookId, payerId: id<SubjectId>(), paymentId: recordId }),
@@ -156,7 +157,8 @@ const fundDisputes = readOfGroup({
     const book = state.books.get(bookId)
     if (book === undefined) return []
     const { providerPaymentId } = fundsOf(book).origins.get(paymentId) ?? {}
-    return findTrouble(new LotDebts(book), payerId)
+    return new Clearances(state, book)
+      .findTrouble(payerId)
       .disputes.filter(({ payment }) => payment.recorded.id === providerPaymentId)
       .map(toFarDispute)
   },
@@ -193,18 +195,34 @@ function findOnlyPurchase(event: BookEvent): string | undefined {
   return isOfOrder ? event.purchaseId : undefined
 }
 
-/** While a book has a dispute, a new purchase can use up the credit that covered it, and any payment can cover it. */
-const mayChangeDispute = (book: Book, { type }: BookEvent): boolean =>
-  (type === 'purchase_recorded' || type === 'provider_payment_recorded') &&
-  invoicesOf(book).lineages.hasDisputes
+/** Everybody who made a payment, or whose bill its money has been on. */
+function listPeopleOfPayment(book: Book, { recorded }: Payment): SubjectId[] {
+  const origin = fundsOf(book).origins.get(recorded.id)
+  const paidBy = origin?.first.paidBy
+  return [recorded.payerId, ...(paidBy ? [paidBy] : []), ...(origin ? listBilledPayers(book, origin) : [])]
+}
+
+const listBilledPayers = (book: Book, { funds }: Origin): SubjectId[] =>
+  [...funds.keys()].flatMap((invoiceId) => invoicesOf(book).byId.get(invoiceId)?.issued.payerId ?? [])
+
+/**
+ * A buyer's purchase or payment can change whether a dispute that they lost has left a debt. An open dispute holds their lots
+ * either way, and other buyers' disputes do not concern them.
+ */
+function mayChangeDispute(state: DomainState, book: Book, event: BookEvent): boolean {
+  if (event.type !== 'purchase_recorded' && event.type !== 'provider_payment_recorded') return false
+  const lost = listBookDisputes(book).filter(({ last }) => last.status === 'lost')
+  if (lost.length === 0) return false
+
+  const { personIds } = resolveChange(state, describeChange(event))
+  return lost.some(({ payment }) => listPeopleOfPayment(book, payment).some((id) => personIds.includes(id)))
+}
 
 /** The people whose disputed money a set-off has taken to another sale. */
 function listFarDisputers(book: Book): SubjectId[] {
-  const { byId } = invoicesOf(book)
   return listBookDisputes(book).flatMap(({ payment }) => {
     const origin = fundsOf(book).origins.get(payment.recorded.id)
-    if (origin === undefined || origin.away <= 0) return []
-    return [...origin.funds.keys()].flatMap((invoiceId) => byId.get(invoiceId)?.issued.payerId ?? [])
+    return origin === undefined || origin.away <= 0 ? [] : listBilledPayers(book, origin)
   })
 }
 
@@ -231,7 +249,7 @@ const changedLots = readOfGroup({
     const ofAccounts: BookChange[] = []
     for (const { event } of events) {
       const book = state.books.getAny(event.bookId)
-      if (hasLastingHolds && mayChangeDispute(book, event)) ofAccounts.push(describeChange(event))
+      if (hasLastingHolds && mayChangeDispute(state, book, event)) ofAccounts.push(describeChange(event))
       if (changesNothing(event)) continue
       const purchase = book.purchase(findOnlyPurchase(event) ?? '')
       if (purchase === undefined) ofAccounts.push(describeChange(event))

@@ -32,6 +32,7 @@ import { bookId, ofBook, recordId } from '../ids.ts'
 import { invoicesOf } from '../invoices/invoice.ts'
 import { reason } from '../resale/commands.ts'
 import { Clearances } from './clearance.ts'
+import { releaseByEarlierRules } from './earlier-release.ts'
 import { moneyHold, purchaseReleased } from './events.ts'
 import { farDispute, listBuyerIds } from './troubles.ts'
 
@@ -121,24 +122,6 @@ function release(context: ApplyContext, book: Book, command: ReleasePurchase): R
       compact({ covers: clearances.measureHolds(lot), farDisputes: farDisputes?.map(({ key }) => key) })),
   }))
   for (const event of events) book.write(context, purchaseReleased, event)
-  return done
-}
-
-/** Before `lasting_holds`, a release names nothing. */
-function releaseByEarlierRules(context: ApplyContext, book: Book, command: ReleasePurchase): Reply {
-  const { isReleased, purchaseId, reason, subject: by } = command
-  const { lineages, lost } = invoicesOf(book)
-  const purchase = book.purchase(purchaseId)
-  if (purchase === undefined) return refuse('sale_not_found')
-  if (!isLive(purchase) || (isReleased && lost.has(purchaseId))) return refuse('state_changed')
-
-  // A graver hold can overtake a release, which staff may then renew.
-  const clearances = new Clearances(context.state, book)
-  const isNews = isReleased ? !clearances.find(purchase).isReleased : lineages.get(purchaseId).isReleased
-  if (!isNews) return done
-
-  const isForShipping = (isReleased && clearances.owesOnlyShipping(purchase)) || undefined
-  book.write(context, purchaseReleased, compact({ purchaseId, isReleased, by, reason, isForShipping }))
   return done
 }
 

@@ -10,6 +10,7 @@ import { type Book, isLive, type Purchase } from '../book.ts'
 import { livePurchasesOf, lotOf } from '../cards/cover.ts'
 import { cardsOf, type Payment, type Return } from '../cards/records.ts'
 import { listHolders } from '../cards/whereabouts.ts'
+import { fundsOf } from '../invoices/funds.ts'
 import { type Invoice, invoicesOf } from '../invoices/invoice.ts'
 import { resolveParty } from '../shared-bills.ts'
 import type { LotDebts } from './debts.ts'
@@ -25,9 +26,10 @@ export const farDispute = record('far dispute', {
 export type FarDispute = ValueOf<typeof farDispute>
 
 export interface Trouble {
+  /** The buyer's accounts, and those of any former partner whose bill the buyer paid with money that is disputed. */
   readonly payerIds: readonly SubjectId[]
   readonly shipping: Amount
-  /** The part of open disputes that no credit covers. */
+  /** The sum of the open disputes. */
   readonly disputed: Amount
   /** The part of the buyer's debt that lost disputes may have caused. */
   readonly lost: Amount
@@ -37,6 +39,9 @@ export interface Trouble {
 
 export const sumAmounts = (amounts: readonly Amount[]): Amount =>
   amounts.reduce((sum, one) => addCapped(sum, one), 0)
+
+export const sumDisputes = (disputes: readonly Return[]): Amount =>
+  sumAmounts(disputes.map(({ last }) => last.amount))
 
 /** One buyer: the people who share a bill, and the accounts that were merged with theirs. */
 export function listBuyerIds(book: Book, payerId: SubjectId): SubjectId[] {
@@ -84,7 +89,7 @@ export function isAnyOwed(
 }
 
 /** Whether anything that the payment had paid is unpaid now. */
-function hasLeftDebt(debts: LotDebts, payment: Payment): boolean {
+export function hasLeftDebt(debts: LotDebts, payment: Payment): boolean {
   const { book } = debts
   const { lots, recorded } = payment
   const invoices = listHolders(book, payment).map(([invoice]) => invoice)
@@ -98,27 +103,40 @@ export function sumDebts(debts: LotDebts, payerIds: readonly SubjectId[]): Amoun
   return sumAmounts(positions.flatMap(({ toAsk, waiting, writtenOff }) => [toAsk, waiting, writtenOff]))
 }
 
+/** Whether the payment was for the bill of one of these payers, or has reached it since. */
+export const isOnBill = (book: Book, payment: Payment, payerIds: readonly SubjectId[]): boolean =>
+  payerIds.includes(payment.recorded.payerId) ||
+  listHolders(book, payment).some(([{ issued }]) => payerIds.includes(issued.payerId))
+
+/** Whether one of these people made the payment for a partner. That stays true after an unlink. */
+function isPaidAsPartner(book: Book, { recorded }: Payment, personIds: readonly SubjectId[]): boolean {
+  const paidBy = fundsOf(book).origins.get(recorded.id)?.first.paidBy
+  return paidBy !== undefined && personIds.includes(paidBy)
+}
+
+/** Other money on the bill does not end an open dispute, because that money may be somebody else's. */
 export function findTrouble(debts: LotDebts, payerId: SubjectId): Trouble {
   const { book } = debts
-  const payerIds = listBuyerIds(book, payerId)
-  const shipping = sumAmounts(payerIds.map((id) => debts.measureShipping(id)))
+  const buyerIds = listBuyerIds(book, payerId)
+  const shipping = sumAmounts(buyerIds.map((id) => debts.measureShipping(id)))
 
-  const isOfBuyer = ({ payment }: Return): boolean =>
-    payerIds.includes(payment.recorded.payerId) ||
-    listHolders(book, payment).some(([{ issued }]) => payerIds.includes(issued.payerId))
-  const all = listBookDisputes(book).filter(isOfBuyer)
+  const all = listBookDisputes(book).filter(
+    ({ payment }) => isOnBill(book, payment, buyerIds) || isPaidAsPartner(book, payment, buyerIds),
+  )
   const open = all.filter(({ last }) => last.status === 'open')
   const lost = all.filter(({ last, payment }) => last.status === 'lost' && hasLeftDebt(debts, payment))
-  // A position costs as much as the buyer's whole bill, and every order asks.
-  if (open.length + lost.length === 0) return { payerIds, shipping, disputed: 0, lost: 0, disputes: [] }
 
-  const debt = sumDebts(debts, payerIds)
-  const disputed = sumAmounts(payerIds.map((id) => debts.findPosition(id).disputed ?? 0))
+  const formerPartnerIds = [...open, ...lost]
+    .filter(({ payment }) => !isOnBill(book, payment, buyerIds))
+    .flatMap(({ payment }) => listBuyerIds(book, payment.recorded.payerId))
+  const payerIds = [...new Set([...buyerIds, ...formerPartnerIds])]
+  // A position costs as much as the buyer's whole bill, and every order asks.
+  const debt = lost.length === 0 ? 0 : sumDebts(debts, payerIds)
   return {
     payerIds,
     shipping,
-    disputed,
-    lost: Math.min(debt, sumAmounts(lost.map(({ last }) => last.amount))),
-    disputes: [...(disputed > 0 ? open : []), ...(debt > 0 ? lost : [])],
+    disputed: sumDisputes(open),
+    lost: Math.min(debt, sumDisputes(lost)),
+    disputes: [...open, ...(debt > 0 ? lost : [])],
   }
 }

@@ -24,9 +24,7 @@ import {
   word,
 } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
-import { amountMax } from '../../../../../protocol/money.ts'
 import {
-  invoiceLinesMax,
   invoiceTextLengthMax,
   waitingLinesMax,
 } from '../../../../../protocol/office/billing/invoice-terms.ts'
@@ -44,16 +42,11 @@ import { resolveParty } from '../shared-bills.ts'
 import { holderIn } from '../view.ts'
 import { writeCollection } from './collect.ts'
 import { onLine, payersPerIssue, positive } from './commands.ts'
-import {
-  extraLineCodes,
-  type InvoiceLineAdded,
-  invoiceIssued,
-  invoiceLineAdded,
-  invoiceLineRemoved,
-  issuer,
-} from './events.ts'
+import { type Draft, draftOf } from './draft.ts'
+import { followErasure } from './erased-recipients.ts'
+import { extraLineCodes, invoiceIssued, invoiceLineAdded, invoiceLineRemoved, issuer } from './events.ts'
 import { inheritDueDate, inheritWriteOffs, listPredecessors } from './inherit.ts'
-import { type Account, type Invoice, invoicesOf, type Line, type LotLine } from './invoice.ts'
+import { type Account, type Invoice, invoicesOf, type Line } from './invoice.ts'
 import { recipient } from './recipients.ts'
 import { assignDiscounts, describeDiscount, measureDiscount } from './reductions.ts'
 import { takeNumber } from './series.ts'
@@ -68,14 +61,6 @@ type IssueInvoices = CommandOf<'issue_invoices'>
 const linesPerCommand = 1_000
 /** The fixed cost of issuing one invoice, counted as this many lines towards `linesPerCommand`. */
 const linesPerInvoice = 8
-
-interface Draft {
-  readonly payeeId: SubjectId | undefined
-  readonly purchases: readonly LotLine[]
-  readonly extras: readonly InvoiceLineAdded[]
-  /** The invoice that is reissued. */
-  readonly replaces?: Invoice
-}
 
 const issueInvoicesCommand = declareCommand('issue_invoices', 256, {
   bookId,
@@ -111,31 +96,6 @@ export function issueInvoices(context: ApplyContext, command: IssueInvoices): Re
     }
     return { ok: true, type: 'invoices_issued', invoices, payersDone: command.payers.length }
   })
-}
-
-/**
- * The payer's next invoice, if there is one. What would take the sum past the largest amount is left for a further
- * invoice. A discount that exceeds the rest waits for a later purchase.
- */
-export function draftOf({ lines, purchases: bySupplier }: Account): Draft | undefined {
-  const [payeeId, lots] = bySupplier.entries().next().value ?? []
-  const purchases: LotLine[] = []
-  let total = 0
-  for (const purchase of lots?.values() ?? []) {
-    if (purchases.length === invoiceLinesMax || purchase.total > amountMax - total) break
-    purchases.push(purchase)
-    total += purchase.total
-  }
-  const waiting = payeeId === undefined ? [...lines.values()] : []
-  const extras: InvoiceLineAdded[] = []
-  for (const line of [...waiting.filter((one) => one.total > 0), ...waiting.filter((one) => one.total < 0)]) {
-    // Corrections and merges add lines without a check of their number.
-    if (extras.length === 2 * waitingLinesMax) break
-    if (line.total > amountMax - total || -line.total > total) continue
-    extras.push(line)
-    total += line.total
-  }
-  return purchases.length + extras.length === 0 ? undefined : { payeeId, purchases, extras }
 }
 
 export function writeInvoice(
@@ -184,6 +144,10 @@ export function writeInvoice(
       supplier: state.recipients.keep(supplier.payeeId, supplier.recipient, atMs + keepMs, nextVersion),
     }),
   })
+  // An erased person who still owes money is invoiced with the details that were set aside.
+  followErasure(state, payerId)
+  if (supplier) followErasure(state, supplier.payeeId)
+
   const invoices = invoicesOf(book)
   const invoice = invoices.byId.get(invoiceId) as Invoice
   const taken = purchases.flatMap((purchase, position) =>

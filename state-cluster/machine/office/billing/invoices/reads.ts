@@ -17,9 +17,9 @@ import { listDueDeposits } from '../deposits/due.ts'
 import { bookId, ofBook, recordId } from '../ids.ts'
 import { resolveParty } from '../shared-bills.ts'
 import { payersPerIssue } from './commands.ts'
+import { draftOf } from './draft.ts'
 import { fundsOf } from './funds.ts'
 import { type Account, invoicesOf } from './invoice.ts'
-import { draftOf } from './issue.ts'
 import {
   accountView,
   fundView,

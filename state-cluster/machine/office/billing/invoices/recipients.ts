@@ -3,7 +3,7 @@
  *
  * Events last for ever, so an invoice refers to its recipient by a version number, and the details are in a row.
  * Invoices to one person with the same details share a row. The row is deleted when the legal period of its last
- * invoice has ended, even if the person was erased earlier.
+ * invoice has ended, even if the person was erased earlier. An erasure removes only the e-mail address and the phone number.
  */
 import { count, optional, type Plain, record, text, type ValueOf } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
@@ -31,7 +31,7 @@ const deletionsPerEntry = 64
 class RecipientRow extends Stored {
   readonly personId: SubjectId
   readonly version: number
-  readonly details: Recipient
+  details: Recipient
   keepUntilMs: number
 
   constructor(personId: SubjectId, version: number, { details, keepUntilMs }: ValueOf<typeof row>) {
@@ -87,6 +87,25 @@ export class Recipients {
     this.byExpiry.add(kept)
     this.changes.touch(kept)
     return kept.version
+  }
+
+  listPeople(): Iterable<SubjectId> {
+    return this.byPerson.keys()
+  }
+
+  /** When the last of a person's details are deleted. 0: there are none. */
+  findKeptUntil(personId: SubjectId): number {
+    return Math.max(0, ...(this.byPerson.get(personId) ?? []).map(({ keepUntilMs }) => keepUntilMs))
+  }
+
+  /** Removes the e-mail address and the phone number from all of a person's details. */
+  dropContact(personId: SubjectId): void {
+    for (const one of this.byPerson.get(personId) ?? []) {
+      const { email, phone, ...kept } = one.details
+      if (email === undefined && phone === undefined) continue
+      one.details = kept
+      this.changes.touch(one)
+    }
   }
 
   deleteExpired(atMs: number): void {

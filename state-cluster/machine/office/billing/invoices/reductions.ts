@@ -20,12 +20,16 @@ import {
   sumGross,
   sumNet,
   takeFromLine,
+  toShare,
 } from './shares.ts'
 
 export type Reduction = Share & Pick<LineReduced, 'position' | 'isTaxed'>
 
+/** An invoice, or the lines of one that is about to be issued. */
+type Reducible = Pick<Invoice, 'cancelled' | 'leftOf' | 'lines'>
+
 /** The positions that can be reduced, in the order in which an amount without a line uses them: donations come last. */
-function listReducible({ cancelled, lines }: Invoice): number[] {
+function listReducible({ cancelled, lines }: Reducible): number[] {
   const live = lines.flatMap((line, at) => (cancelled.has(at) || isDiscount(line) ? [] : [at]))
   const isGift = (line?: Line): boolean => line?.type === 'invoice_line_added' && line.kind === 'donation'
   return [...live.filter((at) => !isGift(lines[at])), ...live.filter((at) => isGift(lines[at]))]
@@ -100,29 +104,54 @@ export function describeDiscount(
   }
 }
 
-/** Call this for a new invoice. Discounts that name their lot go first, and the others take what is left. */
-export function assignDiscounts(context: ApplyContext, book: Book, invoice: Invoice): void {
-  const discounts = [...invoice.lines.entries()].flatMap(([at, line]) =>
-    isDiscount(line) ? [{ at, line }] : [],
-  )
-  for (const { line } of discounts) {
-    const placed = invoicesOf(book).placements.get(line.appliesTo?.lineId ?? '')
-    if (line.appliesTo === undefined || placed?.invoice !== invoice) continue
-    const { position } = placed
-    const share = capShare(measureDiscount(line), invoice.leftOf(position))
-    writeReductions(context, book, invoice, line.id, [
-      { ...share, position, isTaxed: line.appliesTo.isTaxed },
-    ])
+/** What one discount takes off the other lines. */
+interface DiscountPlan {
+  readonly discountId: string
+  readonly reductions: readonly Reduction[]
+  /** The discount was divided among all lines, as opposed to taken off the lot that it names. */
+  readonly isSpread: boolean
+}
+
+/** Divides the discounts among the lines of a new invoice. Discounts that name their lot go first, and the others take what is left. */
+export function planDiscounts(lines: readonly Line[]): DiscountPlan[] {
+  const discounts = [...lines.entries()].flatMap(([at, line]) => (isDiscount(line) ? [{ at, line }] : []))
+  if (discounts.length === 0) return []
+
+  const positions = new Map(lines.map(({ id }, position) => [id, position]))
+  const left = lines.map(toShare)
+  const leftOf = (position: number): Share => left[position] as Share
+  const plans: DiscountPlan[] = []
+  function take(at: number, reductions: readonly Reduction[], isSpread: boolean): void {
+    for (const one of reductions) {
+      left[one.position] = addShares(leftOf(one.position), one, -1)
+      left[at] = addShares(leftOf(at), { ...noShare, price: sumNet(one), tax: one.tax })
+    }
+    plans.push({ discountId: (lines[at] as Line).id, reductions, isSpread })
   }
+
   for (const { at, line } of discounts) {
-    const rest = addShares(noShare, invoice.leftOf(at), -1)
-    if (sumGross(rest) <= 0) continue
-    context.searched(invoice.lines.length)
-    writeReductions(context, book, invoice, line.id, spreadDiscount(invoice, rest))
+    const position = positions.get(line.appliesTo?.lineId ?? '')
+    if (line.appliesTo === undefined || position === undefined) continue
+    const share = capShare(measureDiscount(line), leftOf(position))
+    take(at, [{ ...share, position, isTaxed: line.appliesTo.isTaxed }], false)
+  }
+
+  for (const { at } of discounts) {
+    const rest = addShares(noShare, leftOf(at), -1)
+    if (sumGross(rest) > 0) take(at, spreadDiscount({ lines, cancelled: new Set(), leftOf }, rest), true)
+  }
+  return plans
+}
+
+/** Call this for a new invoice. */
+export function assignDiscounts(context: ApplyContext, book: Book, invoice: Invoice): void {
+  for (const { discountId, isSpread, reductions } of planDiscounts(invoice.lines)) {
+    if (isSpread) context.searched(invoice.lines.length)
+    writeReductions(context, book, invoice, discountId, reductions)
   }
 }
 
-function spreadDiscount(invoice: Invoice, discount: Share): Reduction[] {
+function spreadDiscount(invoice: Reducible, discount: Share): Reduction[] {
   const reductions: Reduction[] = []
   let net = sumNet(discount)
   let tax = Math.max(0, discount.tax)

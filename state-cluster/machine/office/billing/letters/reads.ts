@@ -26,7 +26,7 @@ import { findLegOfRecord } from '../customers/legs.ts'
 import { disclosure } from '../events.ts'
 import { bookId, ofBook, recordId } from '../ids.ts'
 import { settlementMethod } from '../invoices/events.ts'
-import { divideWriteOff } from '../invoices/forgone.ts'
+import { divideWaitingDiscounts, divideWriteOff } from '../invoices/forgone.ts'
 import { fundsOf } from '../invoices/funds.ts'
 import { type Account, invoicesOf, type Line } from '../invoices/invoice.ts'
 import { viewPaidBy } from '../invoices/paid-by.ts'
@@ -67,7 +67,7 @@ const supporter = message('supporter', {
   bidderId: id<SubjectId>(),
   paddle: optional(count),
   disclosure,
-  /** Lots, items and donations, at their prices after credits and write-offs. */
+  /** Lots, items and donations, at their prices after credits, discounts and write-offs. */
   gifts: list(message('gift', { title: text(), isDonation: flag, price: count })),
   /** The amount that the next invoice will ask for. */
   uninvoiced: count,
@@ -77,7 +77,11 @@ function viewSupporter(book: Book, account: Account): ValueOf<typeof supporter> 
   const { invoices, payerId } = account
   // The owner of a reverse auction pays a supplier, and not the organiser.
   const isOwn = (line: Line): boolean => line.type !== 'purchase_recorded' || line.bidderId === line.payerId
-  const waiting = account.waiting().filter(isOwn)
+  const discounts = divideWaitingDiscounts(account)
+  const waiting = account
+    .waiting()
+    .filter(isOwn)
+    .map((line) => ({ line, price: line.price - (discounts.get(line.id)?.price ?? 0) }))
   const invoiced = invoices.flatMap((invoice) => {
     const forgone = divideWriteOff(invoice)
     return invoice.lines.flatMap((line, at) => {
@@ -85,14 +89,12 @@ function viewSupporter(book: Book, account: Account): ValueOf<typeof supporter> 
       return invoice.cancelled.has(at) || !isOwn(line) ? [] : [{ line, price }]
     })
   })
-  const gifts = [...invoiced, ...waiting.map((line) => ({ line, price: line.price }))].flatMap(
-    ({ line, price }) => {
-      if (price <= 0) return []
-      if (line.type === 'purchase_recorded') return [{ title: line.title, isDonation: false, price }]
-      const isDonation = line.kind === 'donation'
-      return isDonation || line.kind === 'item' ? [{ title: line.description, isDonation, price }] : []
-    },
-  )
+  const gifts = [...invoiced, ...waiting].flatMap(({ line, price }) => {
+    if (price <= 0) return []
+    if (line.type === 'purchase_recorded') return [{ title: line.title, isDonation: false, price }]
+    const isDonation = line.kind === 'donation'
+    return isDonation || line.kind === 'item' ? [{ title: line.description, isDonation, price }] : []
+  })
   const uninvoiced = findNextPosition(findPosition(book, payerId)).toAsk
   return { bidderId: payerId, ...holderIn(book, payerId), gifts, uninvoiced }
 }

@@ -9,7 +9,7 @@
 
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../../protocol/sales/lots.ts'
-import { findTraits, saleBreakMs } from '../../../../../protocol/sales/sale-kinds.ts'
+import { saleBreakMs } from '../../../../../protocol/sales/sale-kinds.ts'
 import type { ApplyContext, StreamEvent } from '../../../core/domain.ts'
 import type { Sale } from '../../../engine/auctions/sales/sales.ts'
 import { type Book, type BookPart, isLive, type Purchase } from '../book.ts'
@@ -65,7 +65,7 @@ export function summariseSaleWins(context: ApplyContext): void {
   }
   if (changed === undefined || !books.isReady || !group.has('timed_sales')) return
 
-  for (const sale of changed) if (findTraits(sale.terms).gathersNews) summariseInSale(context, sale)
+  for (const sale of changed) if (summarisesWins(sale)) summariseInSale(context, sale)
 }
 
 function summariseInSale(context: ApplyContext, sale: Sale): void {
@@ -144,4 +144,9 @@ export function tellCollectionChange(context: ApplyContext, sale: Sale): void {
       seq: undefined,
       price: undefined,
     })
+}
+
+/** Only a timed sale does. Old logs depend on this rule, so it does not ask the table of kinds, which is free to change. */
+export function summarisesWins({ terms }: Sale): boolean {
+  return terms.mode === undefined
 }

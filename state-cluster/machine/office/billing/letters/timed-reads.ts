@@ -3,7 +3,6 @@
 import { count, flag, id, list, message, record } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../../protocol/sales/lots.ts'
-import { findTraits } from '../../../../../protocol/sales/sale-kinds.ts'
 import { keys, listBookKeys, listWholeSaleKeys } from '../../../core/keys.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import { standingBidders } from '../../../engine/auctions/lifecycle.ts'
@@ -13,7 +12,7 @@ import { takesMailedAlerts } from '../../../engine/buyers/takes-alerts.ts'
 import { isLive } from '../book.ts'
 import { bookId, ofBook } from '../ids.ts'
 import { resolveParty } from '../shared-bills.ts'
-import { gathered } from './sale-wins.ts'
+import { gathered, summarisesWins } from './sale-wins.ts'
 
 const buyerId = id<SubjectId>()
 const auctionId = id<AuctionId>()
@@ -44,7 +43,7 @@ const closingBidders = readOfGroup({
   dependsOn: ({ bookId }) => listWholeSaleKeys(bookId),
   run({ state }, args) {
     const sale = state.sales.get(args.bookId as SaleId)
-    if (sale === undefined || !findTraits(sale.terms).gathersNews) return []
+    if (sale === undefined || !summarisesWins(sale)) return []
     return args.auctionIds.flatMap((lotId) => {
       const lot = state.auctions.inMemory(lotId)
       if (lot?.status !== 'open' || lot.format.isSealed) return []

@@ -5,6 +5,7 @@ import { isCorrectable } from '../../../engine/auctions/sales/whole-sale/follow-
 import type { SaleEdit } from '../../../engine/office.ts'
 import { headerOfSale } from '../book.ts'
 import { approveIfReady } from '../cards/saved-cards.ts'
+import { bindLotsOfSale } from '../consignors/bind-lots.ts'
 import { tellCollectionChange } from '../letters/sale-wins.ts'
 import { retaxExpenses } from '../tax/expense-tax.ts'
 import { ratesCorrected } from './agreed-rates.ts'
@@ -12,6 +13,7 @@ import { ratesCorrected } from './agreed-rates.ts'
 /** Returns whether the sale's purchases must be repriced. */
 export function followSaleEdit(context: ApplyContext, sale: Sale, { before, by, fields }: SaleEdit): boolean {
   const { state } = context
+  if (fields.includes('auctioneers')) bindLotsOfSale(context, sale, before)
   if (sale.stage !== undefined) {
     const isRetaxed = before.charges.commissionTaxBasisPoints !== sale.charges.commissionTaxBasisPoints
     const book = isRetaxed && state.books.get(sale.id)

@@ -30,7 +30,6 @@ import { findRelease } from '../lot-moves.ts'
 import { resolveParty } from '../shared-bills.ts'
 import { countLotUnits } from './lot-units.ts'
 import { isSecondOne, type LotOffer, listRelistings } from './offers.ts'
-import { findBookOfLot } from './outcome.ts'
 
 export const refuseField = (field: string): Rejected => ({ ok: false, code: 'terms_invalid', field })
 
@@ -100,18 +99,11 @@ export function countFreeUnits(book: Book, auction: Auction, replaced?: Purchase
   return isUnrecorded ? 0 : units - taken
 }
 
-function isPaid(book: Book, purchase: Purchase): boolean {
+export function isPaid(book: Book, purchase: Purchase): boolean {
   if (isPrepaid(book, purchase)) return true
   const { id } = purchase
   const invoice = invoicesOf(book).placements.get(id)?.invoice
   return invoice !== undefined && invoice.held > 0 && invoice.balance + invoice.writtenOff <= 0
-}
-
-/** Rejects reopening a lot that is paid for, or that another auction offers. */
-export function refuseSettled(book: Book, auction: Auction): Rejected | undefined {
-  if (book.purchasesOfLot(auction.id).some((one) => isLive(one) && isPaid(book, one)))
-    return refuseState('paid')
-  return listRelistings(book, auction).length > 0 ? refuseState('relisted') : undefined
 }
 
 /** Rejects giving `quantity` units of a lot to somebody else, in place of the purchase `replaces` if there is one. */
@@ -178,16 +170,4 @@ export function hasPayerConsent(book: Book, auction: Auction | undefined, deal: 
   const multiplier = Math.min(countLotUnits(book, bidder.auction), bidder.auction.terms.multiplier ?? 1)
   const bid = bidder.offers.reduce((sum, offer) => sum + offer.price * offer.quantity, 0)
   return price <= (bid > 0 ? bid : computeLotTotal({ multiplier }, bidder.maxBid))
-}
-
-export function refuseReopening(
-  state: DomainState,
-  auction: Auction,
-  isLatest: boolean,
-): Rejected | undefined {
-  const book = findBookOfLot(state, auction)
-  if (book === undefined) return undefined
-  if (findRelease(book, auction)) return refuseState('released')
-  // A saved card may be charged at the hammer, so a payment does not stop the clerk from undoing the latest one.
-  return isLatest ? undefined : refuseSettled(book, auction)
 }

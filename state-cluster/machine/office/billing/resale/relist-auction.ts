@@ -25,6 +25,7 @@ import { termsFault } from '../../../engine/auctions/terms.ts'
 import { automatic, findActor, publishStaffAct } from '../../../engine/house/acts.ts'
 import { type Book, isLive } from '../book.ts'
 import { declareBookCommand, withStaffBook } from '../book-commands.ts'
+import { bindLot } from '../consignors/bind-lots.ts'
 import { purchaseHeld } from '../handovers/events.ts'
 import { recordId } from '../ids.ts'
 import { invoicesOf } from '../invoices/invoice.ts'
@@ -111,7 +112,8 @@ export const relistAuctionCommand = declareBookCommand(
     const { seq } = addAuction(context, creation, owner, () =>
       publishStaffAct(context, command, auctionId, voided && listVoidedAmounts(voided)),
     )
-    state.privates.set(auctionId, fields)
+    bindLot(state, oldId)
+    state.privates.copy(oldId, auctionId)
     if (owner.id !== serverId) context.gain(owner.id)
     const relisting = { auctionId: oldId, lotSeq: old.seq, newId: auctionId, quantity, by }
     book.write(context, lotRelisted, { ...relisting, ...(replaces !== undefined && { replaces }) })

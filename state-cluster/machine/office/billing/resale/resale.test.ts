@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import { amountMax } from '../../../../../protocol/money.ts'
+import { laterWorkKinds } from '../../../../../protocol/sales/later-work.ts'
 import type { AuctionTerms } from '../../../engine/auctions/commands.ts'
 import type { TermsRecorded } from '../../../engine/ledger/events.ts'
 import { replayAuction } from '../../../engine/ledger/replay.ts'
@@ -166,9 +167,10 @@ describe('corrections', () => {
     room.enter('bob')
     room.correct(sold, { bidderId: 'bob' })
     room.admit('ann', 'approved', 999)
-    expect(room.clerk('reopen_lot', '1')).toMatchObject({ code: 'over_limit' })
+    const reopen = () => room.clerk('reopen_lot', '1', { override: ['corrected'] })
+    expect(reopen()).toMatchObject({ code: 'over_limit' })
     room.admit('ann', 'approved', 1_000)
-    room.clerk('reopen_lot', '1')
+    reopen()
     expect(room.events.findLast(({ type }) => type === 'lost')).toMatchObject({ bidderId: 'bob' })
     expect(room.live()).toEqual([])
   })
@@ -478,7 +480,7 @@ describe('offers and relisting', () => {
         room.bid('ann', 100, 'max', id)
         room.manage('close_auction', 'sam', id)
       },
-      reopen: (room) => room.clerk('reopen_lot', '1'),
+      reopen: (room) => room.clerk('reopen_lot', '1', { override: laterWorkKinds }),
       close: (room) => room.manage('close_auction', 'sam', one),
     }
     const orders = (names: string[]): string[][] =>

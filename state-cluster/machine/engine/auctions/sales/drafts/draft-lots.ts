@@ -114,7 +114,7 @@ export function editDraftLot(context: ApplyContext, sale: Sale, command: EditAuc
     return replyWith(auctionId)
   editPrivate(state, auctionId, command.private)
   if (isMoved) {
-    privates.set(newId, privates.get(auctionId))
+    privates.copy(auctionId, newId)
     dropDraft(state, sale, auctionId)
     state.office.followDraftLot(context, auctionId, newId)
   }

@@ -4,21 +4,32 @@
  * They have rows of their own, which no event copies, so they never reach the history or the ledger. A row therefore stays
  * in the state when its auction is archived, and is deleted when the auction's history is removed.
  *
- * Source: docs/internals/spec.md DRAFT6.
+ * Source: docs/internals/spec.md DRAFT6, CONSIGN9.
  */
-import { added, count, type Plain, record, type ValueOf } from '../../../../../../lib/wire/codec.ts'
-import type { AuctionId } from '../../../../../../protocol/ids.ts'
+import { added, count, id, type Plain, record, type ValueOf } from '../../../../../../lib/wire/codec.ts'
+import type { AuctionId, SubjectId } from '../../../../../../protocol/ids.ts'
 import { type Changes, DroppedRows, Stored } from '../../../../core/changes.ts'
 import type { ApplyContext, DomainState, Rejected } from '../../../../core/domain.ts'
 import { bookIdOfAuction } from '../../../../core/home-ids.ts'
 import { keys, type TouchedKeys } from '../../../../core/keys.ts'
 import { OrderedSet } from '../../../../core/ordered-set.ts'
+import { nameKey } from '../../../buyers/contact.ts'
 import { type PrivateFields, privateFields } from '../../commands.ts'
 
 export const privateKind = 192
 
 /** key: auction id. `endedPosition` is copied from the auction once that is archived. */
-const privateRow = record('private fields', { fields: privateFields, endedPosition: added(count) })
+const privateRow = record('private fields', {
+  fields: privateFields,
+  endedPosition: added(count),
+  /** The consignor whom the field `consignor` has named. It lasts until that field is edited. */
+  consignorId: added(id<SubjectId>()),
+})
+
+/** The heading is matched in any case, because the API takes headings as they are given. */
+export function readConsignorText(fields: PrivateFields): string | undefined {
+  return fields.find(([heading, text]) => /^consignor$/i.test(heading) && text.trim() !== '')?.[1].trim()
+}
 
 class PrivateRow extends Stored {
   readonly id: AuctionId
@@ -32,6 +43,12 @@ class PrivateRow extends Stored {
 
   get endedPosition(): number {
     return this.value.endedPosition ?? 0
+  }
+
+  /** Present if the lot names a consignor, and is not bound to one yet. */
+  get unboundKey(): string | undefined {
+    const text = this.value.consignorId === undefined ? readConsignorText(this.value.fields) : undefined
+    return text && nameKey(text)
   }
 
   reportKeys(touched: TouchedKeys): void {
@@ -69,6 +86,8 @@ export class PrivateRows {
   private readonly byId = new Map<AuctionId, PrivateRow>()
   /** The rows of archived auctions, in the order in which their history is removed. */
   private readonly archived = new OrderedSet<PrivateRow>(endsBefore)
+  /** The ids of the rows that have an `unboundKey`, by that key. */
+  private readonly unbound = new Map<string, Set<AuctionId>>()
   private readonly dropped: DroppedRows
   private readonly changes: Changes
   /** The size of all rows, in characters. */
@@ -85,17 +104,31 @@ export class PrivateRows {
 
   /** Replaces all fields. An empty list deletes the row. Pass `endedPosition` if the auction is archived. */
   set(id: AuctionId, fields: PrivateFields, endedPosition?: number): void {
-    const old = this.byId.get(id)
-    if (old !== undefined) {
-      this.byId.delete(id)
-      this.archived.delete(old)
-      this.length -= measure(old.value.fields)
-      this.dropped.drop(old)
-    }
-    if (fields.length === 0) return
-    const row = this.dropped.revive(new PrivateRow(id, { fields, ...(endedPosition && { endedPosition }) }))
-    this.index(row)
-    this.changes.touch(row)
+    const isSameText = readConsignorText(fields) === readConsignorText(this.get(id))
+    const consignorId = isSameText ? this.findBoundConsignor(id) : undefined
+    this.replace(id, { fields, ...(endedPosition && { endedPosition }), ...(consignorId && { consignorId }) })
+  }
+
+  /** Gives a new lot the fields and the consignor of another. */
+  copy(fromId: AuctionId, toId: AuctionId): void {
+    this.set(toId, this.get(fromId))
+    this.bindConsignor(toId, this.findBoundConsignor(fromId))
+  }
+
+  findBoundConsignor(id: AuctionId): SubjectId | undefined {
+    return this.byId.get(id)?.value.consignorId
+  }
+
+  /** Does nothing without a consignor, or for a lot that names none. */
+  bindConsignor(id: AuctionId, consignorId: SubjectId | undefined): void {
+    const value = this.byId.get(id)?.value
+    if (value === undefined || consignorId === undefined || consignorId === value.consignorId) return
+    if (readConsignorText(value.fields) !== undefined) this.replace(id, { ...value, consignorId })
+  }
+
+  /** The lots that are bound to nobody, and whose consignor's field has the words of this name or code, in order. */
+  listUnbound(nameOrCode: string): AuctionId[] {
+    return [...(this.unbound.get(nameKey(nameOrCode)) ?? [])].sort()
   }
 
   /** Deletes up to `limit` rows whose auctions ended at or before this position. */
@@ -117,7 +150,34 @@ export class PrivateRows {
     return [...this.byId.values()].sort((one, other) => (one.id < other.id ? -1 : 1))
   }
 
+  private replace(id: AuctionId, value: PrivateRow['value']): void {
+    const old = this.byId.get(id)
+    if (old !== undefined) this.drop(old)
+    if (value.fields.length === 0) return
+    const row = this.dropped.revive(new PrivateRow(id, value))
+    this.index(row)
+    this.changes.touch(row)
+  }
+
+  private drop(row: PrivateRow): void {
+    const { unboundKey } = row
+    if (unboundKey !== undefined) {
+      const namesakes = this.unbound.get(unboundKey)
+      namesakes?.delete(row.id)
+      if (namesakes?.size === 0) this.unbound.delete(unboundKey)
+    }
+
+    this.byId.delete(row.id)
+    this.archived.delete(row)
+    this.length -= measure(row.value.fields)
+    this.dropped.drop(row)
+  }
+
   private index(row: PrivateRow): void {
+    const { unboundKey } = row
+    if (unboundKey !== undefined)
+      this.unbound.set(unboundKey, (this.unbound.get(unboundKey) ?? new Set<AuctionId>()).add(row.id))
+
     this.byId.set(row.id, row)
     if (row.endedPosition > 0) this.archived.add(row)
     this.length += measure(row.value.fields)

@@ -6,6 +6,7 @@
  */
 
 import {
+  added,
   count,
   flag,
   id,
@@ -54,6 +55,7 @@ const staffTermsCodec = message('terms for staff', {
   status: auctionStatus,
   hasBids: flag,
   listedAs,
+  consignor: added(message('consignor of a lot', { id: id<SubjectId>(), isKept: flag })),
 })
 export type StaffTerms = ValueOf<typeof staffTermsCodec>
 
@@ -128,6 +130,7 @@ function describe(state: DomainState, auction: Auction, terms: AuctionTerms, ver
   const { id, status } = auction
   const hasBids = isLocked(auction) || visibleCount(auction) > 0
   const listing = saleOfLotId(state, id) ?? auction.terms
+  const consignor = state.office.findLotConsignor(state, auction)
   return {
     id,
     sellerId: auction.terms.sellerId,
@@ -137,6 +140,7 @@ function describe(state: DomainState, auction: Auction, terms: AuctionTerms, ver
     status,
     hasBids,
     ...(listing.listedAs && { listedAs: listing.listedAs }),
+    ...(consignor && { consignor }),
   }
 }
 
@@ -226,7 +230,11 @@ const staffTerms = readOfGroup({
   args: ofAuction,
   answer: optional(staffTermsCodec),
   scope: ({ auctionId }) => ({ auctionId }),
-  dependsOn: ({ auctionId }) => [...listCatalogueKeys(bookIdOfAuction(auctionId)), keys.lot(auctionId)],
+  dependsOn: ({ auctionId }) => [
+    ...listCatalogueKeys(bookIdOfAuction(auctionId)),
+    keys.lot(auctionId),
+    keys.consignors,
+  ],
   run({ state }, { auctionId }) {
     if (state.sales.draftOf(auctionId) !== undefined) return describeDraft(state, auctionId)
     const auction = state.auctions.get(auctionId)
@@ -241,6 +249,7 @@ const catalogue = readOfGroup({
   scope: ofSale,
   dependsOn: ({ saleId }, page) => [
     ...listCatalogueKeys(saleId),
+    keys.consignors,
     // Only the first bid on a lot shows here, and only an act takes the last one away.
     keys.acts(saleId),
     ...(page?.lots ?? []).flatMap(({ hasBids, id }) => (hasBids ? [] : keys.lot(id))),

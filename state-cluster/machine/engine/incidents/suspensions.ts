@@ -41,7 +41,7 @@ export function refuseForIncident(incident: string): Rejected {
 const bids: ReadonlySet<string> = new Set(['place_bid', 'buy_now'])
 
 /** Returns the rejection for a command that an incident holds back. `digest` is computed only if needed. */
-export function refuseHeld(
+export function refuseSuspended(
   context: ApplyContext,
   command: Command,
   digest: (command: Command) => Lanes,
@@ -62,34 +62,40 @@ export function refuseHeld(
   )
   // Without a lot or sale, the first incident holds back one sender, and the second holds back everybody.
   const hasTarget = (traits.auctionId ?? traits.scopeId) !== undefined
-  const hold = hasTarget || held.length > 1 ? held[0] : held.find(({ sender }) => sender === traits.sender)
-  if (hold === undefined) return refuseForSale(context, traits)
-  const auction = bids.has(command.type) && hold.auctionId ? state.auctions.get(hold.auctionId) : undefined
-  return auction?.status === 'paused' ? refuseByTime('auction_not_open', auction) : refuseForIncident(hold.id)
+  const incident =
+    hasTarget || held.length > 1 ? held[0] : held.find(({ sender }) => sender === traits.sender)
+  if (incident === undefined) return refuseForSale(context, traits)
+  const auction =
+    bids.has(command.type) && incident.auctionId ? state.auctions.get(incident.auctionId) : undefined
+  return auction?.status === 'paused'
+    ? refuseByTime('auction_not_open', auction)
+    : refuseForIncident(incident.id)
 }
 
 /** Commands that a bidder must get through before a lot's deadline. */
 const racing: ReadonlySet<string> = new Set([...bids, 'commit_bid', 'reveal_bid'])
 
 function refuseForSale(context: ApplyContext, { auctionId, command }: CommandTraits): Rejected | undefined {
-  const hold = auctionId && findSaleHold(context.state, command, auctionId, false)
-  if (!hold) return undefined
-  if (!racing.has(command)) return refuseForIncident(hold.id)
+  const incident = auctionId && findSaleIncident(context.state, command, auctionId, false)
+  if (!incident) return undefined
+  if (!racing.has(command)) return refuseForIncident(incident.id)
   const auction = context.state.auctions.inMemory(auctionId)
   if (auction === undefined || auction.hasEnded) return undefined
-  if (auction.status === 'open') joinLot(context, hold, auction)
-  return auction.status === 'paused' ? refuseByTime('auction_not_open', auction) : refuseForIncident(hold.id)
+  if (auction.status === 'open') joinLot(context, incident, auction)
+  return auction.status === 'paused'
+    ? refuseByTime('auction_not_open', auction)
+    : refuseForIncident(incident.id)
 }
 
 /** Pauses a lot that a heartbeat is about to open or close, if that has failed on other lots of its sale. */
 export function pauseForSale(context: ApplyContext, auction: Auction): boolean {
   if (context.state.incidents.open.length === 0) return false
-  const hold = findSaleHold(context.state, 'conduct', auction.id, auction.status === 'scheduled')
-  return hold !== undefined && joinLot(context, hold, auction)
+  const incident = findSaleIncident(context.state, 'conduct', auction.id, auction.status === 'scheduled')
+  return incident !== undefined && joinLot(context, incident, auction)
 }
 
 /** An incident that holds two lots of a sale holds the others too, because each would cost another recovery. */
-function findSaleHold(
+function findSaleIncident(
   state: DomainState,
   command: string,
   auctionId: AuctionId,

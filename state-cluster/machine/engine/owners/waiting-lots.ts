@@ -8,11 +8,11 @@ import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
 import { compact } from '../../core/compact.ts'
 import type { DomainState } from '../../core/domain.ts'
 import type { Auction } from '../auctions/auction.ts'
+import { listUnseenRooms } from './earlier-room-waits.ts'
 import { listUnseenMoves } from './long-interruption.ts'
 import type { LostGroup } from './recovery-row.ts'
 import { findRecoveryMs, findReturnLimitMs } from './recovery-time.ts'
-import { listUnseenRooms } from './room-holds.ts'
-import { covers, listDueBefore, listWaitingHolds } from './unreachable.ts'
+import { covers, listDueBefore, listOpenWaits } from './unreachable.ts'
 
 /** The most single items that the operator is told of by name. */
 const namedItemsMax = 20
@@ -24,7 +24,7 @@ interface Wait {
   readonly limitMs?: number
 }
 
-interface HeldLots {
+interface WaitingLots {
   readonly sales: (Wait & { readonly saleId: SaleId })[]
   /** Auctions outside sales. */
   readonly items: (Wait & { readonly auctionId: AuctionId })[]
@@ -43,12 +43,12 @@ function* listLongWaits(state: DomainState): Generator<[Wait, Auction[]]> {
   const horizonMs = nowMs + longInterruptionMs
   const beganByMs = nowMs - findRecoveryMs(state)
 
-  for (const hold of listWaitingHolds(state)) {
-    const { lostAtMs, sinceMs, stage } = hold
+  for (const wait of listOpenWaits(state)) {
+    const { lostAtMs, sinceMs, stage } = wait
     if (lostAtMs > beganByMs) continue
     const due =
-      stage === 'overdue' ? listUnseenMoves(state, sinceMs, horizonMs) : listDueBefore(state, hold, horizonMs)
-    yield [{ sinceMs }, due.filter((lot) => covers(state, hold, lot))]
+      stage === 'overdue' ? listUnseenMoves(state, sinceMs, horizonMs) : listDueBefore(state, wait, horizonMs)
+    yield [{ sinceMs }, due.filter((lot) => covers(state, wait, lot))]
   }
 
   for (const lost of state.recovery.lostGroups ?? []) {
@@ -58,8 +58,8 @@ function* listLongWaits(state: DomainState): Generator<[Wait, Auction[]]> {
   }
 }
 
-/** Lists what the operator must hear of. A hold comes before a wait for the missing bidders, and an older wait before a newer. */
-export function listHeldLots(state: DomainState): HeldLots {
+/** Lists what the operator must hear of. A wait for the first bidder comes before a wait for the missing ones, and an older wait before a newer. */
+export function listWaitingLots(state: DomainState): WaitingLots {
   const sales = new Map<SaleId, Wait>(
     listUnseenRooms(state).map(({ saleId, sinceMs }) => [saleId, { sinceMs }]),
   )
