@@ -17,7 +17,12 @@ export type { ServerLoad, UpgradeWait } from './engine/server-options.ts'
 export { chooseCarrier } from './engine/transport/open-edge.ts'
 export { ListenError } from './engine/transport/socket.ts'
 export { EdgeUnavailableError } from './engine/transport/uws.ts'
-export { findChangedAddress, readAddressVersions, recordPacking } from './office/after-sale/packed-address.ts'
+export {
+  findChangedAddress,
+  findPackedVersion,
+  readAddressVersions,
+  recordPacking,
+} from './office/after-sale/packed-address.ts'
 export type { OrderDesk } from './office/after-sale/routes.ts'
 export { readLook } from './office/billing/documents/look.ts'
 export { listLotsOfDisputer, readClearedLot } from './office/billing/far-disputes.ts'

@@ -14,6 +14,7 @@ import type { Catalogues } from './catalogue/catalogues.ts'
 import type { Faults } from './faults.ts'
 import type { Call, Handlers, Route } from './http/route.ts'
 import type { OutboxMail } from './jobs/publisher.ts'
+import type { AuditDirectory } from './ledger/newest-events.ts'
 import type { Prover } from './ledger/prover.ts'
 import type { Backlog } from './limits/backlog.ts'
 import type { ExportPace } from './limits/export-pace.ts'
@@ -71,6 +72,7 @@ export interface Office extends OpenFeatures {
   readonly buildPayUrl?: Call['buildPayUrl']
   readonly sessionRecords?: SessionRecords
   readonly findStaffed?: FindStaffed | undefined
+  readonly auditDirectory?: AuditDirectory | undefined
   /** Rejects with `ClusterError`. If absent, every sale is the house's. */
   readonly isIndependentSale?: (saleId: SaleId) => Promise<boolean>
 }
@@ -122,4 +124,4 @@ export interface Engine extends Omit<EngineOptions, 'metrics'> {
 }
 
 /** The context of the engine's own features. */
-export type EngineWithOffice = Engine & Pick<Office, 'findStaffed'>
+export type EngineWithOffice = Engine & Pick<Office, 'auditDirectory' | 'findStaffed'>

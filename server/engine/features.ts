@@ -29,7 +29,7 @@ export const engineFeatures = [
       () => boardHandlers,
       exchangeHandlers,
       () => streamHandlers,
-      (engine: Engine) => ledgerHandlers(engine, engine.prover),
+      (engine: EngineWithOffice) => ledgerHandlers(engine, engine.prover),
       backupHandlers,
       memberHandlers,
       incidentHandlers,

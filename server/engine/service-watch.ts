@@ -36,9 +36,9 @@ interface Visit {
 /** A returning bidder who waits this long for their lots counts as not served. */
 const slowReturnMs = 1_000
 /** One bidder's wait, or one refusal, marks the server as not serving for this long. */
-const holdMs = 2_000
+const reportMs = 2_000
 const freshMs = 250
-/** If this many bidders return within `holdMs`, more are probably in queues that the server cannot see, such as the kernel's. */
+/** If this many bidders return within `reportMs`, more are probably in queues that the server cannot see, such as the kernel's. */
 const crowdBidders = 20
 /** Refusals of one bidder that count in one overload. A client's retries need fewer, and a flood uses them up immediately. */
 const refusalsMax = 64
@@ -57,7 +57,7 @@ const requestCountsMs = 300_000
 /** A machine that shuts down stops its proxy first. So bidders whose sockets broke this recently are lost with the server. */
 const droppedMs = 5_000
 
-/** A busy or stopping server also delays the bids of staff, although their loss begins no hold. */
+/** A busy or stopping server also delays the bids of staff, although their loss begins no wait for a bidder. */
 const mayBid = (person: BidderClaims | undefined): person is BidderClaims =>
   person?.roles.includes('bidder') === true
 
@@ -69,7 +69,7 @@ export class ServiceWatch {
   readonly #polls = new Map<string, { readonly person: BidderClaims; readonly polledMs: number }>()
   /** The latest bidders whose sockets broke, oldest first. */
   readonly #drops = new Map<string, { readonly person: BidderClaims; readonly closedMs: number }>()
-  readonly #heldUntilMs = { returning: Number.NEGATIVE_INFINITY, busy: Number.NEGATIVE_INFINITY }
+  readonly #reportedUntilMs = { returning: Number.NEGATIVE_INFINITY, busy: Number.NEGATIVE_INFINITY }
   /** The bidders whose arrival, and whose wait, no longer count in the present recovery. */
   readonly #counted = { arrivals: new Set<string>(), waits: new Set<string>() }
   #recoveringMs = Number.NEGATIVE_INFINITY
@@ -92,7 +92,7 @@ export class ServiceWatch {
 
   /** Whether a refusal has just been counted, so that another would add next to nothing. */
   get hasFreshRefusal(): boolean {
-    return this.#heldUntilMs.busy - this.#clock.monotonicMs() > holdMs - freshMs
+    return this.#reportedUntilMs.busy - this.#clock.monotonicMs() > reportMs - freshMs
   }
 
   /** Set once this server has begun to stop, if it had bidders. */
@@ -180,7 +180,7 @@ export class ServiceWatch {
     const count = refusals.get(person.subject) ?? 0
     if (count >= refusalsMax) return
     refusals.set(person.subject, count + 1)
-    this.#heldUntilMs.busy = nowMs + holdMs
+    this.#reportedUntilMs.busy = nowMs + reportMs
   }
 
   /** Call before a drain is announced, with the owners of the open sockets. */
@@ -201,8 +201,8 @@ export class ServiceWatch {
 
   /** Why this server was not serving at some time after `sinceMs` (monotonic), so that a stall hides nothing. */
   findWaitReason(sinceMs: number): WaitReason | undefined {
-    if (this.#heldUntilMs.busy > sinceMs) return 'busy'
-    return this.#heldUntilMs.returning > sinceMs ? 'returning' : undefined
+    if (this.#reportedUntilMs.busy > sinceMs) return 'busy'
+    return this.#reportedUntilMs.returning > sinceMs ? 'returning' : undefined
   }
 
   /** The bidders who have come here since another server began to stop, `agoMs` ago, and can bid again. */
@@ -223,17 +223,18 @@ export class ServiceWatch {
     this.#recoveringMs = nowMs
 
     const crowd = returns.filter(
-      ({ arrivedMs, person }) => nowMs - arrivedMs <= holdMs && !arrivals.has(person.subject),
+      ({ arrivedMs, person }) => nowMs - arrivedMs <= reportMs && !arrivals.has(person.subject),
     )
     if (crowd.length >= crowdBidders) {
       for (const { person } of crowd) arrivals.add(person.subject)
-      this.#heldUntilMs.returning = nowMs + holdMs
+      this.#reportedUntilMs.returning = nowMs + reportMs
     }
 
     // Those who wait are counted one after another, so that the last of a crowd still have their turn.
     for (const { person, progress, wasKeptWaiting } of returns) {
-      const isCounted = wasKeptWaiting && this.#heldUntilMs.returning <= nowMs && !waits.has(person.subject)
-      if (isCounted) this.#heldUntilMs.returning = nowMs + holdMs
+      const isCounted =
+        wasKeptWaiting && this.#reportedUntilMs.returning <= nowMs && !waits.has(person.subject)
+      if (isCounted) this.#reportedUntilMs.returning = nowMs + reportMs
       if (isCounted || progress === 'served') waits.add(person.subject)
     }
   }

@@ -23,8 +23,9 @@ import type { WithParcel } from './billing/documents/routes.ts'
 import { billing } from './billing/feature.ts'
 import { listPushCorrections, writePushNote } from './billing/push-note.ts'
 import { AccountWarnings } from './directory/account-warnings.ts'
+import { auditDirectory } from './directory/audit-names.ts'
 import { peopleHandlers } from './directory/routes.ts'
-import { readListing, readStanding } from './directory/seller-standings.ts'
+import { readListing, readSellerStanding } from './directory/seller-standings.ts'
 import { Intents } from './intents.ts'
 import { mail } from './mail/feature.ts'
 import { createListingWatcher } from './mail/interest-matching.ts'
@@ -45,6 +46,7 @@ import { platformHandlers } from './platforms/routes.ts'
 import { reportHandlers, type SearchLogs } from './reports/routes.ts'
 import { sales } from './sales/feature.ts'
 import { searchHandlers } from './search/routes.ts'
+import { meterSetup } from './setup/audit-fields.ts'
 import { createReadinessCheck, readinessHandlers } from './setup/readiness.ts'
 import { type OfficeSetup, setupHandlers } from './setup/setup-routes.ts'
 import { textHandlers } from './texts/routes.ts'
@@ -115,7 +117,11 @@ export const officeFeatures = [
   { routes: [textHandlers] },
   { routes: [(context: OfficeContext) => peopleHandlers(context, refuseRecordChange, markConsignors)] },
   { routes: [(context: OfficeContext) => platformHandlers(context, refuseRecordChange)] },
-  { routes: [pictureHandlers, reportHandlers, setupHandlers, readinessHandlers] },
+  { routes: [pictureHandlers, reportHandlers] },
+  {
+    routes: [setupHandlers, readinessHandlers],
+    policy: (context: OfficeContext) => ({ meters: { setup: meterSetup(context) } }),
+  },
   { routes: [unfinishedWorkHandlers], topics: unfinishedWorkTopics },
   { routes: [searchHandlers] },
   {
@@ -192,10 +198,11 @@ export function openOffice(engine: Engine, options: OfficeOptions): Office & Off
       readMerges: (skip) => directCluster.read(reads.merges, { skip }),
       readEndedLinks: (afterMs) => directCluster.read(reads.endedLinks, { afterMs }),
     },
+    auditDirectory,
     findStaffed: async (cluster, bookId) => (await cluster.read(reads.billingBook, { bookId })).book,
     async isIndependentSale(saleId) {
       const sale = await readListing(directCluster, saleId)
-      return sale !== undefined && !isFullyTrusted(await readStanding(directCluster, sale))
+      return sale !== undefined && !isFullyTrusted(await readSellerStanding(directCluster, sale))
     },
     get buildPayUrl() {
       return context.cards && mailLinks.buildPayUrl

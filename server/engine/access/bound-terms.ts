@@ -1,7 +1,8 @@
 /**
- * Keeps staff without `purchases.assign` from making a bid cost more than its bidder agreed to.
+ * Keeps staff without `purchases.assign` from making a bid cost more than its bidder agreed to, and a cataloguer from
+ * changing what a result is worth.
  *
- * Invariant: the decision never depends on a hidden bid. Source: docs/internals/spec.md SELLER9.
+ * Invariant: the decision never depends on a hidden bid. Source: docs/internals/spec.md SELLER9, PERMIT14.
  */
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
@@ -41,11 +42,36 @@ async function findRaiseFault(
     : `this lot may have bids, so you cannot change its charge class: ${advice}`
 }
 
+/** An ended lot's consignor and value decide who is paid what, and a passed lot may have been sold by an offer. */
+async function findCataloguerFault(
+  { cluster, identity }: Call,
+  auctionId: AuctionId,
+  { chargeClass }: Fields,
+): Promise<string | undefined> {
+  const saleId = lotOfId(auctionId)?.saleId
+  if (saleId === undefined || may(identity, 'purchases.correct')) return undefined
+  const sale = await cluster.read(reads.sale, { saleId })
+  if (sale === undefined || may(identity, 'purchases.correct', sale)) return undefined
+  const lot = await cluster.read(reads.staffTerms, { auctionId })
+  if (lot === undefined) return undefined
+
+  if (lot.status === 'sold' || lot.status === 'passed')
+    return 'this lot has a result, so a cataloguer cannot change it: ask a manager'
+  const isClassChanged = chargeClass !== undefined && chargeClass !== (lot.terms.chargeClass ?? null)
+  return isClassChanged && lot.hasBids
+    ? 'this lot has bids, so a cataloguer cannot change its charge class: ask a manager'
+    : undefined
+}
+
 /** Says why the caller may not edit a lot or an auction in this way, or returns `undefined`. */
 export async function findEditFault(
   call: Call,
   auctionId: AuctionId,
   changes: Fields,
 ): Promise<string | undefined> {
-  return (await findReserveEditFault(call, auctionId, changes)) ?? findRaiseFault(call, auctionId, changes)
+  return (
+    (await findCataloguerFault(call, auctionId, changes)) ??
+    (await findReserveEditFault(call, auctionId, changes)) ??
+    findRaiseFault(call, auctionId, changes)
+  )
 }

@@ -4,6 +4,7 @@
  * Source: docs/internals/spec.md PERMIT9.
  */
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
+import { compareSettings } from '../../../protocol/ledger/setting-changes.ts'
 import type { HistoryEntry } from '../../../protocol/office/sale-staff.ts'
 import type { AmountsKind, Effects } from '../../../protocol/operations/effects.ts'
 import { reads, type SaleView } from '../../../state-cluster/engine.ts'
@@ -18,6 +19,8 @@ export interface ActPart {
   /** Default: the sale that the operation declares. */
   readonly home?: string
   readonly amounts: NonNullable<HistoryEntry['amounts']>
+  /** The settings that changed. */
+  readonly fields?: readonly string[]
 }
 
 /** Runs after the handler has succeeded. */
@@ -55,6 +58,14 @@ export const compare =
     return async (response) => [{ amounts: listChanges(before, await measure(call, body, response)) }]
   }
 
+/** A meter that reads the same settings before and after the handler. Only the second time has a response. */
+export const watchSettings =
+  (read: (call: Call, body: Fields, response?: Fields) => Promise<object>) =>
+  async (call: Call, body: Fields): Promise<Reading> => {
+    const before = await read(call, body)
+    return async (response) => [compareSettings(before, await read(call, body, response))]
+  }
+
 type Bands = readonly { readonly from: number; readonly basisPoints: number }[]
 
 /** For example: `premiumRate`, `premiumFrom2`, `premiumRate2`. */
@@ -80,19 +91,36 @@ const measureClasses = (classes: NonNullable<SaleView['terms']['charges']['class
     ]),
   )
 
+const measureCharges = (charges: SaleView['terms']['charges']): Figures => ({
+  ...measureBands('premium', charges.premium),
+  taxRate: charges.taxBasisPoints,
+  fee: charges.feePerLot,
+  commissionTaxRate: charges.commissionTaxBasisPoints ?? 0,
+  ...measureClasses(charges.classes ?? []),
+})
+
+/** The numbers of the charges have their own names, and the size of a picture is no setting. So both are compared as texts. */
+const listSaleSettings = ({ charges, coverPicture, ...others }: SaleView['terms']): object => ({
+  ...others,
+  charges: JSON.stringify(charges),
+  coverPicture: JSON.stringify(coverPicture),
+})
+
 export const engineMeters = {
-  charges: compare(async (call) => {
-    const charges = (await call.cluster.read(reads.sale, { saleId: idOf(call) as SaleId }))?.terms.charges
-    return charges
-      ? {
-          ...measureBands('premium', charges.premium),
-          taxRate: charges.taxBasisPoints,
-          fee: charges.feePerLot,
-          commissionTaxRate: charges.commissionTaxBasisPoints ?? 0,
-          ...measureClasses(charges.classes ?? []),
-        }
-      : {}
-  }),
+  async charges(call): Promise<Reading> {
+    const readTerms = async () =>
+      (await call.cluster.read(reads.sale, { saleId: idOf(call) as SaleId }))?.terms
+    const before = await readTerms()
+
+    return async () => {
+      const after = await readTerms()
+      if (before === undefined || after === undefined) return []
+
+      const { amounts, fields } = compareSettings(listSaleSettings(before), listSaleSettings(after))
+      const charges = listChanges(measureCharges(before.charges), measureCharges(after.charges))
+      return [{ fields, amounts: [...charges, ...amounts] }]
+    }
+  },
   paddle: compare(async (call, body) => {
     const paddle = { saleId: idOf(call) as SaleId, bidderId: body['bidderId'] as SubjectId }
     const { deposit = 0, limit } = (await call.cluster.read(reads.paddle, paddle)) ?? {}

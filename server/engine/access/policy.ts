@@ -56,7 +56,7 @@ const everySalePermission = Object.keys(salePermissions) as SalePermission[]
 const allBut = (...withheld: readonly SalePermission[]): Set<Permission> =>
   new Set(everySalePermission.filter((one) => !withheld.includes(one)))
 
-const everyJob = ['sale.read', 'paddles.read'] as const
+const withGuests = ['sale.read', 'paddles.read'] as const
 
 /** What each position within a sale grants. A new permission reaches the first three by itself, in the house's sales. */
 const grants: Readonly<Record<'seller' | 'auctioneer' | SaleJob, ReadonlySet<Permission>>> = {
@@ -64,7 +64,7 @@ const grants: Readonly<Record<'seller' | 'auctioneer' | SaleJob, ReadonlySet<Per
   manager: allBut('sale.remove'),
   auctioneer: allBut('sale.remove', 'sale.staff', 'reserves.read', 'results.import'),
   clerk: new Set([
-    ...everyJob,
+    ...withGuests,
     'bids.enter',
     'catalogue.read',
     'desk.read',
@@ -77,7 +77,7 @@ const grants: Readonly<Record<'seller' | 'auctioneer' | SaleJob, ReadonlySet<Per
     'purchases.hold',
   ]),
   cashier: new Set([
-    ...everyJob,
+    ...withGuests,
     'money.read',
     'invoices.issue',
     'invoices.adjust',
@@ -88,7 +88,8 @@ const grants: Readonly<Record<'seller' | 'auctioneer' | SaleJob, ReadonlySet<Per
     'purchases.hold',
     'pledges.enter',
   ]),
-  door: new Set([...everyJob, 'paddles.admit', 'paddles.approve']),
+  door: new Set([...withGuests, 'paddles.admit', 'paddles.approve']),
+  cataloguer: new Set(['sale.read', 'catalogue.read', 'lots.edit']),
 }
 
 /** The roles that hold a permission everywhere. Operators alone hold a sale's permissions, unless they are listed here. */

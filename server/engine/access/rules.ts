@@ -8,7 +8,10 @@
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import type { Effects } from '../../../protocol/operations/effects.ts'
 import type { OperationId } from '../../../protocol/operations/index.ts'
+import type { PersonTarget } from '../../../protocol/operations/operation.ts'
 import { readStreamName } from '../../../protocol/socket/streams.ts'
+import type { MatchedPerson } from '../../../protocol/values/named-person.ts'
+import type { PersonDescription } from '../../../protocol/values/person-description.ts'
 import { isRenewable, type Tokens } from '../auth/auth.ts'
 import type { ClientLimits } from '../auth/client-limits.ts'
 import { problemAnswer } from '../http/answers.ts'
@@ -36,6 +39,17 @@ export type Rules = {
 /** Finds the id under which a person is known in the sale or auction `homeId`, or else in the whole deployment. */
 export type FindStoredId = (call: Call, id: SubjectId, homeId: string | undefined) => Promise<SubjectId>
 
+/** Searches the people whom one caller may see. */
+export interface PersonLookup {
+  findById(id: SubjectId): Promise<MatchedPerson | undefined>
+  search(description: PersonDescription): Promise<readonly MatchedPerson[]>
+}
+
+/** Each entry takes the same arguments as a handler, and returns `undefined` if the caller may not search. */
+export type PersonLookups = Readonly<
+  Record<PersonTarget['among'], (call: Call, body: unknown, resource: unknown) => PersonLookup | undefined>
+>
+
 export interface Policy {
   readonly guards?: Partial<Guards>
   /** A rule may prepare what its operation needs, such as a seller's entry in a register, and refuse if that fails. */
@@ -48,6 +62,8 @@ export interface Policy {
   readonly findKeptId?: (id: SubjectId) => SubjectId
   /** For the `personFields` of every operation. */
   readonly findStoredId?: FindStoredId
+  /** For the `target` of every operation. */
+  readonly personLookups?: PersonLookups
   /** Runs before the guard for a seller's token, and brings `Identity.standings` up to date. */
   readonly prepareCaller?: (call: Pick<Call, 'cluster'>) => Promise<void>
   /** Runs after an audited act of an operator or of the provider's staff has succeeded. It must not reject. */

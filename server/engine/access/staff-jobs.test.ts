@@ -284,7 +284,7 @@ test('PERMIT8 invited staff reach only the consignors of the sales that they man
       amount: 1,
     }),
   ).toBe(404)
-  expect(await must(door.token, 'GET /consignors')).toEqual({ consignors: [] })
+  expect(await must(door.token, 'GET /consignors')).toEqual({ consignors: [], refusesNew: true })
   expect(await statusOf(door.token, 'POST /consignors', { name: 'Otto Outside', commission: rate(0) })).toBe(
     403,
   )

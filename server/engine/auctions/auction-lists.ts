@@ -7,7 +7,6 @@
  */
 
 import { detailsOf, thumbnailOf } from '../../../protocol/auctions/lot-details.ts'
-import { matchWords, searchTextOf } from '../../../protocol/auctions/search.ts'
 import type { AuctionsBody } from '../../../protocol/http/http-answers.ts'
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import { pageBytesMax } from '../../../protocol/limits.ts'
@@ -21,9 +20,8 @@ import { jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { identityOf, invalid } from '../http/call-parts.ts'
 import type { Call } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
+import { AuctionSearch, listedAtOnce, type Part, type Scan } from './auction-search.ts'
 
-/** How many auctions one read fetches from the cluster. */
-const listedAtOnce = 100
 /**
  * Reads for one page of auctions. A search that finds little ends its page early, with a `next`, so it costs no more
  * than the largest page.
@@ -33,18 +31,12 @@ const listPartsMax = 10
 /** Tags that the form for interests offers. */
 const offeredTagsMax = 50
 
-/** The paging parameters of every list. */
-interface Part {
-  readonly after?: string
-  readonly limit: number
-}
-
 /** The result of one read from the cluster. */
 interface Found {
   readonly auctions: readonly (readonly [AuctionView, OwnStanding?])[]
   readonly next?: string
-  /** How many auctions were read, if a filter dropped some. */
-  readonly scanned?: number
+  /** False if the read ended early. By default, it did if it has fewer auctions than were asked for. */
+  readonly isWhole?: boolean
   /**
    * The bytes of the descriptions that were searched. They count towards the page size, which limits the
    * work.
@@ -99,36 +91,40 @@ function readMatching(
   })
 }
 
-function readPage(cluster: Call['cluster'], query: AuctionsQuery): Promise<AuctionsBody> {
+async function readPage(cluster: Call['cluster'], query: AuctionsQuery): Promise<AuctionsBody> {
   const { currency, item, order, q, status, tag, ...part } = query
   const tagged = tag === undefined ? {} : { tag }
-  const hasWords = matchWords(q ?? '')
+  const search = new AuctionSearch(q)
   // The index has the status at the close, and staff may have sold the lot or cancelled its sale since.
   const fits = (view: AuctionView): boolean =>
     (status === undefined || view.status === status) &&
     (currency === undefined || view.currency === currency) &&
-    (q === undefined || hasWords(searchTextOf(wireView(view))))
-  async function readPart(
-    one: Part,
-  ): Promise<{ readonly auctions: readonly AuctionView[]; readonly next?: string }> {
-    if (order === 'closing') return await cluster.read(reads.closing, { ...one, ...tagged })
+    search.matches(view)
+
+  function readAuctions(one: Part): Promise<Pick<Scan, 'auctions' | 'next'>> {
+    if (order === 'closing') return cluster.read(reads.closing, { ...one, ...tagged })
     const wanted = { ...one, ...tagged, ...(status && { status }) }
-    if (order !== undefined) return await cluster.read(reads.newestAuctions, wanted)
-    return await cluster.read(reads.auctions, wanted)
+    return cluster.read(order === undefined ? reads.auctions : reads.newestAuctions, wanted)
   }
 
-  return pageOf(part, async (one) => {
-    const { auctions, ...rest } = await readPart(one)
+  async function scan(one: Part): Promise<Scan> {
+    const { auctions, ...rest } = await readAuctions(one)
+    const found = (await keepListed(cluster, auctions)).filter(fits)
+    return { ...rest, auctions, found, isWhole: auctions.length === one.limit }
+  }
+
+  // The past has no end, so a search from the newest auction backwards cannot wait for all the better matches.
+  const isByRank = q !== undefined && order !== 'newest'
+  const page = await pageOf(part, async (one) => {
+    const { auctions, found, ...rest } = await (isByRank ? search.scanByRank(one, scan) : scan(one))
     const parsed = (q ?? item) === undefined ? [] : auctions
     return {
       ...rest,
-      auctions: (await keepListed(cluster, auctions))
-        .filter(fits)
-        .map((view) => [item === undefined ? withoutAllocations(view) : pictured(view)]),
-      scanned: auctions.length,
+      auctions: found.map((view) => [item === undefined ? withoutAllocations(view) : pictured(view)]),
       parsedBytes: parsed.reduce((sum, view) => sum + (view.item?.length ?? 0), 0),
     }
   })
+  return { ...page, auctions: search.putBestFirst(page.auctions) }
 }
 
 /** Lists the auctions in which the token's subject has bid. */
@@ -211,7 +207,7 @@ async function pageOf(asked: Part, read: (part: Part) => Promise<Found>): Promis
     auctions.push(...entries)
     bytes += fit.bytes + (part.parsedBytes ?? 0)
     next = part.next
-    isWhole = (part.scanned ?? entries.length) === limit
+    isWhole = part.isWhole ?? entries.length === limit
     parts += 1
   } while (
     next !== undefined &&

@@ -42,8 +42,13 @@ export function lotHandlers(context: AuctionContext) {
   return {
     openLot: (call, body) =>
       change(context, call, (base) => ({ type: 'open_lot', ...base, ...conditionsOf(body) })),
-    reopenLot: (call, body) =>
-      change(context, call, (base) => ({ type: 'reopen_lot', ...base, ...conditionsOf(body) })),
+    reopenLot: (call, { override = [], ...body }) =>
+      change(context, call, (base) => ({
+        type: 'reopen_lot',
+        ...base,
+        ...conditionsOf(body),
+        ...(override.length > 0 && { override }),
+      })),
     retractBid: (call, body) =>
       change(context, call, (base) => ({ type: 'retract_bid', ...base, ...conditionsOf(body) })),
     restartLot: (call, body) =>

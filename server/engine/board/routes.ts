@@ -7,7 +7,7 @@ import { reaches } from '../auth/link-scope.ts'
 import { jsonAnswer } from '../http/answers.ts'
 import type { Handlers } from '../http/route.ts'
 import { buildCard } from './cards.ts'
-import { inferStanding, readOwnLots, readStanding } from './standings.ts'
+import { inferStanding, readBidderStanding, readOwnLots } from './standings.ts'
 
 export const boardHandlers = {
   async showBoard({ cluster, identity, query }) {
@@ -27,7 +27,7 @@ export const boardHandlers = {
     const standings = await Promise.all(
       found
         .filter(({ id }) => reaches(bidder, id))
-        .map((view) => inferStanding(own, view) ?? readStanding(cluster, bidder, view)),
+        .map((view) => inferStanding(own, view) ?? readBidderStanding(cluster, bidder, view)),
     )
     return jsonAnswer(200, { ...board, standings, own: ownIds } satisfies BoardChanges)
   },

@@ -14,7 +14,7 @@ import { memoryCosts } from '../limits/socket-memory.ts'
 import type { SocketSession } from '../ws/socket-session.ts'
 import type { EncodedCard } from './cards.ts'
 import type { CachedLot, LotCache, Reader } from './lot-cache.ts'
-import { encodeNoBid, hasNoBid, type OwnLots, readOwnLots, readStanding } from './standings.ts'
+import { encodeNoBid, hasNoBid, type OwnLots, readBidderStanding, readOwnLots } from './standings.ts'
 
 interface Slot {
   readonly lot: CachedLot
@@ -281,7 +281,7 @@ export class SocketBoard {
 
       // A bid that has left the list may have won since the lot was read.
       slots.push(slot)
-      reads.push(own?.get(id) ?? readStanding(this.#readers.own, bidder, view))
+      reads.push(own?.get(id) ?? readBidderStanding(this.#readers.own, bidder, view))
     }
 
     const changed: Slot[] = []

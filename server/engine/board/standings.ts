@@ -56,7 +56,7 @@ export function inferStanding(own: OwnLots, view: AuctionView): BoardStanding | 
   return hasNoBid(own, view) ? buildStanding(view, { status: 'none' }) : own?.get(view.id)
 }
 
-export async function readStanding(
+export async function readBidderStanding(
   reader: Reader,
   bidder: Identity,
   view: AuctionView,

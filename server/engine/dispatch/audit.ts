@@ -2,7 +2,7 @@
  * Writes the audit events of staff acts.
  *
  * With `byDispatcher`, that is the whole event. With `byCommand`, the state machine has written it, and any amounts
- * follow in an event `note_amounts` with the same request id.
+ * and changed settings follow in an event `note_amounts` with the same request id.
  *
  * An event is committed before the response leaves, so a download never starts unrecorded. It holds only ids, amounts, a stated
  * reason and the names of fields, because the ledger must have no contact details. Source: docs/internals/spec.md PERMIT4, PERMIT9.
@@ -113,7 +113,7 @@ export class AuditLog {
       const owed = (await readOwed?.()) ?? []
       const isOverlapped = this.#overlapping.has(subjectOf(identityOf(call)))
       for (const part of [addOwed(first, owed, isOverlapped), ...others]) {
-        if (!isWhole && part.amounts.length === 0) continue
+        if (!isWhole && part.amounts.length === 0 && !part.fields?.length) continue
         const { details, facts } = describe(act, response, part)
         const note: Note = { type: 'note_act', role, ...facts, ...details }
         const homeId = note.home ?? admitted.homeId
@@ -166,7 +166,7 @@ function listFields(
     .flatMap(({ auctionId }) => lotOfId(String(auctionId)) ?? [])
     .filter(({ saleId }) => saleId === home)
     .map(({ number }) => number)
-  return [String(readField(sources, mark.name)), ...lots].slice(0, fieldsMax)
+  return [mark.read(body), ...lots].slice(0, fieldsMax)
 }
 
 function describe(act: Act, response: Fields, part: ActPart): Description {
@@ -180,7 +180,7 @@ function describe(act: Act, response: Fields, part: ActPart): Description {
     .map((name) => (name === 'owner' ? admitted.ownerId : readField(sources, name)))
     .find(isId) as SubjectId | undefined
   const reason = audit.reason && readField(sources, audit.reason)
-  const fields = listFields(act, response, home)
+  const fields = part.fields?.slice(0, fieldsMax) ?? listFields(act, response, home)
 
   return {
     facts: {

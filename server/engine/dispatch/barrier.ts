@@ -5,7 +5,7 @@ import type { Operation } from '../../../protocol/operations/operation.ts'
 import { ClusterError } from '../../../state-cluster/engine.ts'
 import type { Policy } from '../access/rules.ts'
 import type { Tokens } from '../auth/auth.ts'
-import { type CommandHold, notCurrentMessage } from '../auth/command-hold.ts'
+import { type CommandGate, notCurrentMessage } from '../auth/command-gate.ts'
 import { problemAnswer } from '../http/answers.ts'
 import type { Call, Outcome, Route } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
@@ -41,8 +41,8 @@ function markStale(answer: HttpAnswer): HttpAnswer {
   return { ...answer, headers: { ...answer.headers, [staleHeader]: 'true', 'Cache-Control': 'no-store' } }
 }
 
-/** Makes each write that comes with a token wait for the hold. Returns a GET's route as it is. */
-export function withCommandHold(route: Route, hold: CommandHold, tokens: Pick<Tokens, 'recheck'>): Route {
+/** Makes each write that comes with a token wait at the gate. Returns a GET's route as it is. */
+export function withCommandGate(route: Route, gate: CommandGate, tokens: Pick<Tokens, 'recheck'>): Route {
   const { id, operation } = route
   if (operation.method === 'GET') return route
 
@@ -52,10 +52,10 @@ export function withCommandHold(route: Route, hold: CommandHold, tokens: Pick<To
     handle(call, body) {
       const { identity, request } = call
       // A request that the server makes for a caller has no token of its own.
-      if (identity === undefined || !hold.isOn || request.header('authorization') === '')
+      if (identity === undefined || !gate.isOn || request.header('authorization') === '')
         return route.handle(call, body)
 
-      return hold.wait().then((isCurrent) => {
+      return gate.wait().then((isCurrent) => {
         if (!isCurrent) return problemAnswer('unavailable', { detail: notCurrentMessage })
         const check = tokens.recheck({ ok: true, identity })
         return check.ok ? route.handle(call, body) : problemAnswer('token_invalid', { detail: check.message })

@@ -1,8 +1,8 @@
 /**
  * Runs an operation as its entry in `protocol/operations` declares:
  *
- *   read barrier ──► sellers' standings ──► merged owner ──► link scope ──► guard (loads the resource) ──► merged ids
- *     ──► rules ──► handler ──► audit event
+ *   read barrier ──► sellers' standings ──► merged owner ──► link scope ──► guard (loads the resource) ──► target
+ *     ──► merged ids ──► rules ──► handler ──► audit event
  *
  * An operation without a resource, such as a bid, costs no read here.
  */
@@ -69,7 +69,7 @@ function buildRoute(
 
   function handle(call: Call, body: unknown, admitted: Admitted): Outcome {
     if (live?.pollMs !== undefined) expireAfter(call, live.pollMs)
-    if (audit === 'none') return handler(call, body, admitted.resource)
+    if (audit === 'none' || people.isIgnored(call)) return handler(call, body, admitted.resource)
     const act = { id, operation, audit, meter, owedMeter, call, body: Object(body), admitted }
     const recorded = auditLog.record(act, () => handler(call, body, admitted.resource))
     const isOwn = hasRole(call.identity, 'operator') || call.identity?.isProviderStaff
@@ -91,6 +91,20 @@ function buildRoute(
     const refusal = operation.fieldPermissions && refuseFields(call, operation, body as Fields, decision)
     if (refusal) return refusal
 
+    const needsMatch = operation.target !== undefined && decision.isGranted && call.target === undefined
+    return needsMatch ? matchTarget(call, body, decision) : resolveFields(call, body, decision)
+  }
+  async function matchTarget(call: Call, body: unknown, admitted: Admitted): Promise<HttpAnswer> {
+    const request = await people.matchTarget(call, body, admitted.resource)
+    if (request === undefined) return resolveFields(call, body, admitted)
+    if ('status' in request) return request
+
+    // The guard loads the person whom the path names, so it runs again if that has changed.
+    return request.call.params === call.params
+      ? resolveFields(request.call, request.body, admitted)
+      : dispatch(request.call, request.body)
+  }
+  function resolveFields(call: Call, body: unknown, decision: Admitted): Outcome {
     if (people.hasFields && decision.isGranted)
       return people
         .resolveFields(call, body, decision.homeId)

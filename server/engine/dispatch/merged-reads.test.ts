@@ -79,7 +79,8 @@ test('PERSON4 every operation that names a bidder has a merged id replaced', () 
 
 test('PERSON4 every query that names a person has a merged id replaced', () => {
   // The ledger and a seller's rights know only exact ids, and a statement stays under the id that consigned.
-  const exact = ['audit bidder', 'saleOrders seller', 'paper consignorId']
+  // An audit of a person looks for all of their ids itself.
+  const exact = ['audit bidder', 'audit person', 'saleOrders seller', 'paper consignorId']
   const forgotten = Object.entries(httpQueries).flatMap(([query, { shape }]) =>
     Object.keys(shape)
       .filter((field) => /^(bidder|buyer|consignor|payer|person|recipient|seller|subject)(Id)?$/.test(field))

@@ -1,13 +1,20 @@
 /**
- * Replaces the ids of merged records that a request names. HTTP requests, live reads and topics all pass here, so no handler has to.
+ * Finds the people whom a request names: it matches what staff have typed, and replaces the ids of merged records.
+ * HTTP requests, live reads and topics all pass here, so no handler has to.
  *
- * Source: docs/internals/spec.md PERSON4.
+ * Source: docs/internals/spec.md PERSON4, NAMED1 to NAMED3.
  */
 import { httpQueries } from '../../../protocol/http/http-queries.ts'
-import type { SubjectId } from '../../../protocol/ids.ts'
-import type { Operation } from '../../../protocol/operations/operation.ts'
+import { isId, type SubjectId } from '../../../protocol/ids.ts'
+import type { Operation, PersonTarget } from '../../../protocol/operations/operation.ts'
+import { decodeUserId } from '../../../protocol/user-ids.ts'
+import type { MatchedPerson } from '../../../protocol/values/named-person.ts'
+import { readDescription } from '../../../protocol/values/person-description.ts'
+import type { Fields } from '../access/fields.ts'
 import type { Policy } from '../access/rules.ts'
+import { problemAnswer } from '../http/answers.ts'
 import type { Call } from '../http/route.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
 
 /** Finds the parameter of a path that names the owner of the resource. */
 const ownerParameter = /^\/(?:buyers|customers)\/:(\w+)/
@@ -15,13 +22,37 @@ const ownerParameter = /^\/(?:buyers|customers)\/:(\w+)/
 /** These parameters name a person in any query, so no operation declares them. */
 export const personParameters: readonly string[] = ['bidderId', 'buyer', 'recipientId']
 
+/** A refusal lists this many of the people who match. */
+const listedMax = 5
+
+interface Request {
+  readonly call: Call
+  readonly body: unknown
+}
+
+export const nobodyMatches = (): HttpAnswer =>
+  problemAnswer('not_found', { detail: 'nobody has this id, e-mail address, phone number or name' })
+
+function askForId(people: readonly MatchedPerson[]): HttpAnswer {
+  const listed = people
+    .slice(0, listedMax)
+    .map(({ id, name = 'an erased person' }) => `${name} (${decodeUserId(id)})`)
+  return problemAnswer('several_match', {
+    detail: `${people.length} people match, so give the id of one: ${listed.join(', ')}`,
+  })
+}
+
 export class NamedPeople {
+  readonly #target: PersonTarget | undefined
+  readonly #lookups: Policy['personLookups']
   readonly #owner: string | undefined
   readonly #fields: readonly string[]
   readonly #findKeptId: Policy['findKeptId']
   readonly #findStoredId: Policy['findStoredId']
 
-  constructor({ path, personFields = [], query }: Operation, policies: readonly Policy[]) {
+  constructor({ path, personFields = [], query, target }: Operation, policies: readonly Policy[]) {
+    this.#target = target
+    this.#lookups = policies.map((policy) => policy.personLookups).find(Boolean)
     this.#owner = ownerParameter.exec(path)?.[1]
     const parameters = query === undefined ? {} : httpQueries[query].shape
     this.#fields = [...new Set([...personFields, ...personParameters.filter((name) => name in parameters)])]
@@ -40,12 +71,45 @@ export class NamedPeople {
     return { ...call, params: { ...call.params, [this.#owner]: keptId } }
   }
 
+  /**
+   * Call it for staff, after the guard. Resolves with a refusal, or with the request in which the target is an id.
+   * Resolves with `undefined` if the request names nobody, or the caller may not search.
+   */
+  async matchTarget(call: Call, body: unknown, resource: unknown): Promise<Request | HttpAnswer | undefined> {
+    if (this.#target === undefined) return undefined
+    const { among, field, ifUnmatched } = this.#target
+    const isInPath = field in call.params
+    const typedId = (isInPath ? call.params[field] : (body as Fields)[field]) as SubjectId | undefined
+    const lookup = this.#lookups?.[among](call, body, resource)
+    if (typedId === undefined || lookup === undefined) return undefined
+
+    // An id may look like an address, and anybody can register with any address. So the id comes first.
+    const exact = isId(typedId) ? await lookup.findById(typedId) : undefined
+    if (exact !== undefined) return { call: { ...call, target: { typedId, matched: exact } }, body }
+
+    // Without `asId`, registering twice with a token's id as the address would shield that token.
+    const description = Object(body).asId === true ? undefined : readDescription(decodeUserId(typedId))
+    const people = description === undefined ? [] : await lookup.search(description)
+    if (people.length > 1) return askForId(people)
+
+    const [matched] = people
+    const searched: Call = { ...call, target: { typedId, matched } }
+    if (matched === undefined) {
+      const mayProceed = ifUnmatched === 'proceed' || (ifUnmatched === 'ignore' && description === undefined)
+      return mayProceed ? { call: searched, body } : nobodyMatches()
+    }
+    return isInPath
+      ? { call: { ...searched, params: { ...call.params, [field]: matched.id } }, body }
+      : { call: searched, body: { ...(body as Fields), [field]: matched.id } }
+  }
+
+  /** Whether the request names nobody and so has no effect. The ledger must not keep what was typed. */
+  isIgnored({ target }: Call): boolean {
+    return this.#target?.ifUnmatched === 'ignore' && target !== undefined && target.matched === undefined
+  }
+
   /** Call it after the guard, which finds the sale or auction `homeId`. */
-  async resolveFields(
-    call: Call,
-    body: unknown,
-    homeId: string | undefined,
-  ): Promise<{ readonly call: Call; readonly body: unknown }> {
+  async resolveFields(call: Call, body: unknown, homeId: string | undefined): Promise<Request> {
     const resolve = async (given: object): Promise<Record<string, string>> => {
       const resolved: Record<string, string> = { ...given }
       for (const field of this.#fields) {

@@ -9,15 +9,22 @@
 import type { Span } from '../../../lib/runtime/traces.ts'
 import { type HttpBodyName, type HttpBodyOf, readHttpBody } from '../../../protocol/http/http-bodies.ts'
 import { type HttpQueryName, type HttpQueryOf, readHttpQuery } from '../../../protocol/http/http-queries.ts'
-import type { RequestId } from '../../../protocol/ids.ts'
+import type { RequestId, SubjectId } from '../../../protocol/ids.ts'
 import type { OperationId, OperationOf } from '../../../protocol/operations/index.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'
+import type { MatchedPerson } from '../../../protocol/values/named-person.ts'
 import type { Cluster, SaleView } from '../../../state-cluster/engine.ts'
 import type { Identity } from '../auth/auth.ts'
 import type { HttpAnswer, HttpRequest } from '../transport/socket.ts'
 import { problemAnswer, withIgnoredFields } from './answers.ts'
 
 /** The request as a handler receives it. */
+export interface FoundTarget {
+  /** What the request named, as an id. The request itself now has the id of the person who matched. */
+  readonly typedId: SubjectId
+  readonly matched: MatchedPerson | undefined
+}
+
 export interface Call<Query = unknown> {
   readonly request: HttpRequest
   /** Values of the `:name` parts of the path, decoded. */
@@ -37,6 +44,8 @@ export interface Call<Query = unknown> {
   readonly ageMs?: number
   /** Builds the address of an invoice's pay page. Absent without a Stripe key. */
   readonly buildPayUrl?: ((invoiceId: string) => string | undefined) | undefined
+  /** Set once the dispatcher has looked for the operation's `target`. */
+  readonly target?: FoundTarget
   /** Set if the request is traced. */
   readonly span?: Span
 }

@@ -7,6 +7,7 @@
 
 import type { GroupId } from '../../../protocol/ids.ts'
 import { isAmount } from '../../../protocol/money.ts'
+import { laterWorkMeanings, pickLaterWork } from '../../../protocol/sales/later-work.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { formatMoney } from '../../../protocol/values/local-formats.ts'
 import {
@@ -275,8 +276,11 @@ const causes: { readonly [Type in Command['type']]?: Causes<CommandOf<Type>> } =
   },
   reopen_lot: {
     state_changed: ({ expected }, _cluster, { field }) => {
-      if (field === 'paid')
-        return 'the buyer has paid for the lot: undo the payment or cancel the purchase first'
+      const laterWork = pickLaterWork(field?.split(',') ?? [])
+      if (laterWork.length > 0) {
+        const causes = laterWork.map((kind) => laterWorkMeanings[kind]).join('; ')
+        return `${causes}. Correct the purchase instead, or add ${laterWork.join(', ')} to \`override\` to undo that too`
+      }
       if (field === 'released')
         return 'the lot has moved to another sale or gone back to its owner: restore it first'
       if (field === 'relisted') return 'the lot was listed again as another auction'
@@ -359,6 +363,8 @@ const causes: { readonly [Type in Command['type']]?: Causes<CommandOf<Type>> } =
       'the lot already has a bid or a buyer at this price or more: to set that aside, repeat the request with overrides: true',
     state_changed(_command, _cluster, { field }) {
       if (field === 'paid') return 'the present buyer has paid for the lot: cancel that purchase first'
+      if (field === 'released')
+        return 'the lot has moved to another sale or gone back to its owner: restore it first'
       return field === 'not_ready'
         ? 'earlier purchases are still being read: try again in a moment'
         : 'the lot was sold or listed again'

@@ -15,9 +15,9 @@ import {
 } from '../../../state-cluster/index.ts'
 
 /** A pick-up names nobody, so it stays the same through a merge. */
-function nameVersion(person: PersonView | undefined): string {
+function nameVersion(person: PersonView | undefined, changes = person?.addressChanges): string {
   const ownerId = person?.postalAddress === undefined ? '' : (person.mergedInto ?? person.id)
-  return nameAddressVersion(ownerId, person?.addressChanges)
+  return nameAddressVersion(ownerId, changes)
 }
 
 async function readOwners(cluster: Cluster, ids: readonly string[]): Promise<(PersonView | undefined)[]> {
@@ -30,7 +30,21 @@ async function readOwners(cluster: Cluster, ids: readonly string[]): Promise<(Pe
 }
 
 export const readAddressVersions = async (cluster: Cluster, buyerIds: readonly string[]): Promise<string[]> =>
-  (await readOwners(cluster, buyerIds)).map(nameVersion)
+  (await readOwners(cluster, buyerIds)).map((person) => nameVersion(person))
+
+/** The version of the address that may be on the parcel. `readyFor` is the version when the order became ready to pack. */
+export async function findPackedVersion(
+  cluster: Cluster,
+  payerId: string,
+  readyFor: string | undefined,
+): Promise<string> {
+  const [payer] = await readOwners(cluster, [payerId])
+  if (readyFor === undefined) return nameVersion(payer)
+
+  // A first address replaces none, and adds nothing to the count. So the count that the pick-up had is the count of that address.
+  const wasPickUp = readyFor.startsWith('/')
+  return wasPickUp ? nameVersion(payer, Number(readyFor.slice(1))) : readyFor
+}
 
 /** The present version, if it is not the one that was packed. `packedFor` is absent for a lot that was packed before `lasting_holds`. */
 export async function findChangedAddress(

@@ -82,17 +82,32 @@ function hideAmounts(order: SaleOrderBody): SaleOrderBody {
   }
 }
 
+/** A buyer who has bid in person shows their details to the lot's seller, also where there is no paddle, as on a single item. */
+async function isDisclosedByPurchase({ cluster }: Call, order: SaleOrderBody): Promise<boolean> {
+  const { allowed, buyerId, purchaseId } = order
+  if (allowed === undefined || purchaseId === undefined) return false
+
+  const purchase = await cluster.read(reads.purchase, { purchaseId })
+  // The disclosure is the bidder's, who is not the buyer in a reverse auction or on a shared bill.
+  return purchase?.disclosure === 'contact' && purchase.bidderId === buyerId
+}
+
 async function nameBuyers(call: Call, orders: readonly SaleOrderBody[]): Promise<SaleOrderBody[]> {
   const reader = identityOf(call)
   const ids = [...new Set(orders.map(({ buyerId }) => buyerId as SubjectId))]
   const visible = await filterVisiblePeople(call.cluster, reader, ids)
   const people = new Map((await readPeople(call.cluster, ids, true)).map((one) => [one.id, one]))
-  return orders.map((order) => {
+  const maySeeBuyer = async (order: SaleOrderBody): Promise<boolean> =>
+    owns(reader, order.buyerId) ||
+    visible.has(order.buyerId as SubjectId) ||
+    (await isDisclosedByPurchase(call, order))
+  const isShown = await Promise.all(orders.map(maySeeBuyer))
+
+  return orders.map((order, at) => {
     const found = people.get(order.buyerId as SubjectId)
     const person = found?.isRetained && isSettled(order) && !awaitsDelivery(order) ? undefined : found
     const delivery = describeDelivery(person)
-    if (person === undefined || !(owns(reader, person.id) || visible.has(person.id)))
-      return { ...order, delivery: { method: delivery.method } }
+    if (person === undefined || !isShown[at]) return { ...order, delivery: { method: delivery.method } }
     const { name: buyerName, postalAddress: buyerAddress } = person
     // The buyer may have moved since, and nobody keeps the address to which the lot went.
     if (order.state === 'delivered' || order.state === 'cancelled')

@@ -1,11 +1,12 @@
 /** The meters of records of money. protocol/operations/effects.ts says what each measures. */
 
 import { groupBy, pick, sumBy } from 'es-toolkit'
-import { isId, type SubjectId } from '../../../protocol/ids.ts'
+import { type AuctionId, isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
 import type { SimulatedLotsBody } from '../../../protocol/office/after-sale.ts'
 import type { CustomerTransferBody } from '../../../protocol/office/billing/customers.ts'
 import type { InvoiceBody, PaymentBody } from '../../../protocol/office/billing/invoices.ts'
 import type { PeopleMergedBody } from '../../../protocol/office/identity.ts'
+import { findTraits } from '../../../protocol/sales/sale-kinds.ts'
 import { bookIdOfRecord, reads } from '../../../state-cluster/index.ts'
 import { idOf } from '../../engine/access/guards.ts'
 import {
@@ -17,6 +18,7 @@ import {
   type Meters,
   measureBands,
   type OwedMeter,
+  watchSettings,
 } from '../../engine/access/meters.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
 import { findHomeId } from '../../engine/auth/link-scope.ts'
@@ -25,6 +27,7 @@ import type { Call } from '../../engine/http/route.ts'
 import { readConsignors } from '../directory/consignor-register.ts'
 import { resolvePerson } from '../directory/resolved-person.ts'
 import { type Entry, readEntries } from './customers/entries.ts'
+import { compareLots } from './lot-changes.ts'
 import { sumDueDeposits } from './read-position.ts'
 import { readAccount } from './statements.ts'
 
@@ -52,7 +55,22 @@ const meterInvoice = compare(async (call) => {
   return invoice ? pick(invoice, invoiceFigures) : {}
 })
 
-const meterLot = compare((call) => measureInBook(call, idOf(call)))
+const meterCommission = compare((call) => measureInBook(call, idOf(call)))
+
+const meterLot: Meter = async (call, body) => {
+  const readLot = (id: unknown) => call.cluster.read(reads.staffTerms, { auctionId: id as AuctionId })
+  const before = await readLot(idOf(call))
+  const readCommission = body['private'] === undefined ? undefined : await meterCommission(call, body)
+
+  return async (response) => {
+    // A draft lot gets a new id with a new number.
+    const after = await readLot(response['id'] ?? idOf(call))
+    const changes = before && after && compareLots(before, after, response['draft'] === true)
+    const [commission] = (await readCommission?.(response)) ?? []
+    const amounts = [...(changes?.amounts ?? []), ...(commission?.amounts ?? [])]
+    return [{ fields: changes?.fields ?? [], amounts }]
+  }
+}
 
 /** A transfer's entries in one book are negative where it paid a debt, and positive where it drew credit or proceeds. */
 const measureLegs = (legs: readonly Entry[]): Figures => ({
@@ -108,8 +126,21 @@ export const owedMeter: OwedMeter = async (call, bookId, { sellsAnyLot, voids })
   }
 }
 
-export const billingMeters: Omit<Meters, keyof typeof engineMeters | 'order'> = {
-  'lot-commission': async (call, body) => (body['private'] === undefined ? undefined : meterLot(call, body)),
+export const billingMeters: Omit<
+  Meters,
+  keyof typeof engineMeters | 'order' | 'platform-fee' | 'seller' | 'setup'
+> = {
+  giving: watchSettings(async (call) => {
+    const { donations, goal } = (await call.cluster.read(reads.giving, { bookId: findBookId(call) })) ?? {}
+    const sale = await call.cluster.read(reads.sale, { saleId: idOf(call) as SaleId })
+    return { donations: donations ?? (sale && findTraits(sale.terms).isFundraiser), goal: goal || undefined }
+  }),
+  appeal: watchSettings(async (call, _, response) => {
+    const { appeals = [] } = (await call.cluster.read(reads.giving, { bookId: findBookId(call) })) ?? {}
+    const appeal = appeals.find(({ id }) => id === (response?.['id'] ?? call.params['appealId']))
+    return appeal ? pick(appeal, ['description', 'goal', 'levels', 'open', 'title']) : {}
+  }),
+  lot: meterLot,
   'named-record': compare((call) => measureRecord(call, Object.values(call.params).at(-1))),
   'new-record': compare((call, _, response) => measureRecord(call, response?.['id'])),
   'sale-invoiced': compare(async (call) => pick(await measureInBook(call), ['invoiced'])),

@@ -92,7 +92,7 @@ async function listConsignors(cluster: Cluster, scope: RegisterScope): Promise<H
       ...(one.mergedInto && listedIds.has(one.mergedInto) && { mergedInto: one.mergedInto }),
     }))
     .sort(compareNames)
-  return jsonAnswer(200, { consignors } satisfies ConsignorsBody)
+  return jsonAnswer(200, { consignors, ...(!scope.mayAdd && { refusesNew: true }) } satisfies ConsignorsBody)
 }
 
 const refusalAnswer = (reply: Rejected): HttpAnswer =>

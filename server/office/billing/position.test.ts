@@ -313,6 +313,18 @@ test('AFTER41: a hold by staff moves with its lot to another sale, and is not lo
   })
 })
 
+test('PERMIT4: History tells placing a hold from lifting it', async () => {
+  const sale = await openSale()
+  const purchase = await sale.sell(10_000)
+  await send(`${purchase}/hold`, { reason })
+  await send(`${purchase}/hold`, { held: false })
+
+  expect((await send(`${sale.path}/history`))['entries'].slice(-2)).toMatchObject([
+    { line: 'Put a lot on hold', lot: '1' },
+    { line: 'Lifted the hold on a lot', lot: '1' },
+  ])
+})
+
 test('CUSTOMER10: the receipt of a lost dispute waits until its set-off is undone, which is called no mistake', async () => {
   const sale = await openSale()
   await sale.sell(30_000)

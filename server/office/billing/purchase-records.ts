@@ -2,7 +2,7 @@
 
 import type { SaleId } from '../../../protocol/ids.ts'
 import type { PurchaseRecord } from '../../../protocol/office/billing/purchases.ts'
-import { type Cluster, type PurchaseView, reads } from '../../../state-cluster/index.ts'
+import { type Cluster, type PurchaseView, reads, reopenedReason } from '../../../state-cluster/index.ts'
 import { readPersonBooks } from '../directory/person-books.ts'
 import type { ResolvedPerson } from '../directory/resolved-person.ts'
 
@@ -12,6 +12,8 @@ export function purchaseRecord(purchase: PurchaseView, isForStaff: boolean): Pur
   const { premium, price, quantity, tax, title, total, via, voided } = purchase
   const { collectedAtMs, hasUnknownCharges, invoiceId, paddle, taxBasisPoints, value } = purchase
   const { collectedBy, commission, consignorId, replaces } = purchase
+  const reopenedAfterCollection =
+    (voided?.reason === reopenedReason && collectedAtMs !== undefined) || undefined
   const record = {
     id,
     bookId,
@@ -46,7 +48,14 @@ export function purchaseRecord(purchase: PurchaseView, isForStaff: boolean): Pur
     testPayment: purchase.testPayment,
     lost: purchase.payment === 'lost' || undefined,
     collectedAt: collectedAtMs,
-    ...(isForStaff && { consignorId, commission, voidReason: voided?.reason, replaces, collectedBy }),
+    ...(isForStaff && {
+      consignorId,
+      commission,
+      voidReason: voided?.reason,
+      replaces,
+      collectedBy,
+      reopenedAfterCollection,
+    }),
   } satisfies { readonly [Name in keyof PurchaseRecord]?: unknown }
   return Object.fromEntries(Object.entries(record).filter(([, one]) => one !== undefined)) as PurchaseRecord
 }

@@ -19,7 +19,7 @@ import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { readReadiness } from '../billing-readiness.ts'
-import { type Details, readPaddleHolders } from '../directory/contacts.ts'
+import { type Details, findErasedHolders, readPaddleHolders } from '../directory/contacts.ts'
 import type { DebtSources } from '../directory/debts.ts'
 import type { ResolvedPerson } from '../directory/resolved-person.ts'
 import { findHiddenConsignors } from './consignor-scope.ts'
@@ -156,10 +156,15 @@ export async function describeAll(
   const holders = isForStaff
     ? await readPaddleHolders(sources, identityOf(call), book.id as SaleId, purchases)
     : new Map<SubjectId, Details>()
+  const erased = await findErasedHolders(call.cluster, isForStaff ? purchases : [], holders)
   const named = isForStaff ? purchases.flatMap(({ consignorId }) => consignorId ?? []) : []
   const hidden = await findHiddenConsignors(call.cluster, identityOf(call), book, named)
   return purchases.map((one) => {
-    const record = { ...purchaseRecord(one, isForStaff), ...holders.get(one.bidderId) }
+    const record = {
+      ...purchaseRecord(one, isForStaff),
+      ...holders.get(one.bidderId),
+      ...(erased.has(one.bidderId) && { isErased: true as const }),
+    }
     return hidden.has(one.consignorId) ? { ...omit(record, ['consignorId']), commission: 0 } : record
   })
 }

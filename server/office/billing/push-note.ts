@@ -55,7 +55,7 @@ const wordings: Readonly<Record<LotWord['told'], Wording>> = {
 /** The words that an ordinary notification says. The others are only ever corrections. */
 const notifiedWords = ['won', 'outbid', 'reopened', 'withdrawn', 'lost'] as const
 
-async function readStanding(cluster: Cluster, auction: AuctionView, bidderId: SubjectId): Promise<LotWord> {
+async function readLotWord(cluster: Cluster, auction: AuctionView, bidderId: SubjectId): Promise<LotWord> {
   return findStanding({
     auction,
     you: await cluster.read(reads.standing, { auctionId: auction.id, bidderId }),
@@ -100,7 +100,7 @@ export async function writePushNote(
   if (told !== 'won') return await writeNote(cluster, links, auction, recipient, { told })
 
   // In a lot that sold before `one_answer`, only the notification has the price of one of several buyers.
-  const { price = data.price } = await readStanding(cluster, auction, recipient)
+  const { price = data.price } = await readLotWord(cluster, auction, recipient)
   return await writeNote(cluster, links, auction, recipient, { told, ...(price !== undefined && { price }) })
 }
 
@@ -154,7 +154,7 @@ async function chooseWord(
   auction: AuctionView,
   buyerId: SubjectId,
 ): Promise<LotWord | undefined> {
-  const now = await readStanding(cluster, auction, buyerId)
+  const now = await readLotWord(cluster, auction, buyerId)
 
   // A buyer who never bid is not told of the next close, and so needs a message that stays true.
   if (cause === 'WIN_UNDONE' && takesBids(auction)) return { told: now.told === 'none' ? 'lost' : 'reopened' }

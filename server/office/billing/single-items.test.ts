@@ -1,7 +1,12 @@
-import { afterAll, beforeAll, expect, test } from 'vitest'
-import type { CustomerTransferBody } from '../../../protocol/office/billing/customers.ts'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { systemClock } from '../../../lib/runtime/clock.ts'
+import type { GroupId } from '../../../protocol/ids.ts'
+import type { CustomerTransferBody, DebtorsBody } from '../../../protocol/office/billing/customers.ts'
 import type { InvoiceBody, InvoicesBody } from '../../../protocol/office/billing/invoices.ts'
+import { featureNumberOf, knownFeatures, reads } from '../../../state-cluster/index.ts'
 import { CustomerHouse } from '../../testing/customer-house.ts'
+import { MemoryCluster } from '../../testing/memory-cluster.ts'
+import { TestHouse } from '../../testing/test-server.ts'
 
 interface Guest {
   readonly id: string
@@ -101,4 +106,76 @@ test("CUSTOMER11: the job reaches no other seller's item and no stranger, and en
 
   await office.send(`${cashier.path}/staff/cleo`, { jobs: [] }, { method: 'PUT' })
   expect(await read(own, cashier)).toBe(404)
+})
+
+test('CUSTOMER12: an item without a fee is listed apart, for its seller and the house, until it is invoiced', async () => {
+  const dee = await register('Dee')
+  const token = await office.house.tokenFor('sue', 'seller')
+  const id = await leadItem(dee, {}, token)
+  await office.send(`/auctions/${id}/close`, {})
+  const readApart = async (as = {}) =>
+    (await office.send<DebtorsBody>('/debtors', undefined, as)).uninvoicedItems
+
+  const listed = [{ bookId: id, personId: dee.id, name: 'Dee', amount: 500 }]
+  expect(await readApart()).toMatchObject(listed)
+  expect(await readApart({ token })).toMatchObject(listed)
+  expect(await readApart({ token: await office.house.tokenFor('tom', 'seller') })).toBeUndefined()
+  expect(await office.readAccount(dee.id)).toMatchObject({ balances: [], suggestions: [] })
+
+  await office.send(`/auctions/${id}/invoices`, {})
+  expect(await readApart()).toBeUndefined()
+  expect(await office.readAccount(dee.id)).toMatchObject({ balances: [{ owed: 500 }] })
+})
+
+test('CUSTOMER12: an item with a fee is in both balances from its close, and opening it changes neither', async () => {
+  await office.send('/marketplace/fee', { fee: { bands: [{ from: 0, basisPoints: 1_000 }] } })
+  onTestFinished(async () => void (await office.send('/marketplace/fee', { fee: null })))
+  const eve = await register('Eve')
+  const id = await leadItem(eve, {}, await office.house.tokenFor('sal', 'seller'))
+  await office.send(`/auctions/${id}/close`, {})
+  async function readBalances(): Promise<number[]> {
+    const { debtors, inCredit } = await office.send<DebtorsBody>('/debtors')
+    const rows = [...debtors, ...inCredit].filter(({ personId }) => [eve.id, 'sal'].includes(personId))
+    return rows.map(({ balance }) => balance)
+  }
+
+  expect(await readBalances()).toEqual([500, -450])
+  await office.send(`/auctions/${id}/invoices`)
+  expect(await readBalances()).toEqual([500, -450])
+})
+
+test('CUSTOMER12: the upgrade finds the items that sold before it, and neither invoices nor mails anybody', async () => {
+  const cluster = new MemoryCluster(systemClock)
+  const { group, openAccounts } = cluster.state
+  group.features = knownFeatures.filter((one) => one !== featureNumberOf('named_acts'))
+  delete openAccounts.progress.hasSingleItems
+  const house = await TestHouse.openOn(cluster)
+  onTestFinished(() => house.close())
+  const send = async (path: string, body?: object, token = house.operatorToken) =>
+    (await house.ask(path, { token, body })).body
+
+  await send('/marketplace/fee', { fee: { bands: [{ from: 0, basisPoints: 1_000 }] } })
+  const buyer = await house.tokenFor('flo', 'bidder')
+  for (const seller of [house.operatorToken, await house.tokenFor('sal', 'seller')]) {
+    const { id } = await send(
+      '/auctions',
+      { title: 'A clock', openingBid: 500, durationMs: 3_600_000 },
+      seller,
+    )
+    await send('/bids', { auctionId: id, amount: 500 }, buyer)
+    await send(`/auctions/${id}/close`, {})
+  }
+  expect(await send('/debtors')).toEqual({ debtors: [], inCredit: [], totals: [] })
+
+  const listBookEvents = async () =>
+    (await cluster.read(reads.billingFeed, { groupId: 0 as GroupId, after: 0, limit: 100 })).events
+  const before = await listBookEvents()
+  group.features = knownFeatures
+  await send('/sales', { title: 'Any command continues the index' })
+  expect(await send('/debtors')).toMatchObject({
+    debtors: [{ personId: 'flo', owed: 500 }],
+    inCredit: [{ personId: 'sal', credit: 450 }],
+    uninvoicedItems: [{ personId: 'flo', amount: 500 }],
+  })
+  expect(await listBookEvents()).toEqual(before)
 })

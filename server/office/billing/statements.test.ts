@@ -88,6 +88,28 @@ async function openSale(terms: object = {}) {
 }
 
 describe('consignors', () => {
+  test('CONSIGN9 a lot keeps its consignor in a move and a copy, after her code has gone to another', async () => {
+    const { addLot, enter, hammer, must, path, saleId } = await openSale()
+    const mary = await enter('Mary Brown', { code: 'MB' })
+    for (const lot of ['1', '2']) await addLot(lot, 'MB')
+    await hammer('1')
+    await must('PATCH', `/consignors/${mary}`, { code: 'MBR' })
+    await enter('Mark Black', { code: 'MB' })
+
+    const to = String((await must('POST', '/sales', { title: 'Next' }))['id'])
+    await must('POST', `${path}/unsold/move`, { to, lots: ['1'] })
+    const copy = String((await must('POST', `${path}/copy`, { title: 'Copy', lots: 'all' }))['id'])
+
+    for (const id of [`${saleId}:2`, `${to}:1`, `${copy}:2`])
+      expect(await must('GET', `/auctions/${id}/terms`), id).toMatchObject({
+        private: { consignor: 'MB' },
+        keptConsignorId: mary,
+      })
+    expect(await must('GET', `/sales/${to}/statements`)).toMatchObject({
+      statements: [{ consignorId: mary }],
+    })
+  })
+
   test('CONSIGN1 a retry enters one consignor, a namesake needs a code, and sellers see only their own', async () => {
     const { enter, must, send } = await openSale()
     const ann = { name: 'Ann Lee', email: 'ann@example.org', code: 'AL', commission: flat(15) }
@@ -121,7 +143,9 @@ describe('consignors', () => {
     for (const [at, text] of ['GARCIA, Jose', 'jg', 'Bo Li', 'Bo Li'].entries())
       await addLot(String(at + 1), text)
     expect(await list()).toMatchObject({
-      statements: [{ consignorId: jose, lots: [{ lot: '1', status: 'unsold' }, { lot: '2' }] }],
+      statements: [
+        { consignorId: jose, lots: [{ lot: '1', status: 'unsold', isPending: true }, { lot: '2' }] },
+      ],
       unmatched: [{ text: 'Bo Li', lots: ['3', '4'] }],
       openLots: 4,
     })
@@ -148,7 +172,8 @@ describe('consignors', () => {
     expect(await show(bo)).toMatchObject({ sold: 1_000, commission: 200 })
 
     await enter('Bo Li', { code: 'BL2' })
-    expect(await list()).toMatchObject({ unmatched: [{ text: 'Bo Li', lots: ['4'], isAmbiguous: true }] })
+    await addLot('9', 'Bo Li')
+    expect(await list()).toMatchObject({ unmatched: [{ text: 'Bo Li', lots: ['9'], isAmbiguous: true }] })
     expect(await show(bo)).toMatchObject({ sold: 1_000 })
   })
 
@@ -235,7 +260,7 @@ describe('statements', () => {
     const both = await Promise.all(['T2', 'T3'].map((reference) => pay({ amount: 500, reference })))
     expect(both.filter(({ status }) => status === 201)).toHaveLength(1)
 
-    await must('POST', `/auctions/${saleId}:1/reopen`, {})
+    await must('POST', `/auctions/${saleId}:1/reopen`, { override: ['settled'] })
     expect(await show(ann)).toMatchObject({ sold: 0, paidOut: 900, balance: -900 })
     expect((await pay({ amount: 1 })).body['code']).toBe('over_balance')
     expect((await pay({ kind: 'repayment', amount: 901 })).body['code']).toBe('over_balance')

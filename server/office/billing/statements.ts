@@ -113,7 +113,7 @@ function describeAccount(
   const rows: StatementLot[] = lots.map((lot) => ({ ...lot, status: 'sold' }))
   // A lot can be sold between the two reads.
   const soldIds = new Set(lots.map(({ auctionId }) => auctionId))
-  for (const { auctionId, lot, outcome, title } of unsold)
+  for (const { auctionId, isPending, lot, outcome, title } of unsold)
     if (!soldIds.has(auctionId))
       rows.push({
         auctionId,
@@ -121,6 +121,7 @@ function describeAccount(
         title,
         status: 'unsold',
         ...(outcome && { outcome }),
+        ...(isPending && { isPending }),
         price: 0,
         commission: 0,
         isPaid: false,

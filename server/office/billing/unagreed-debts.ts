@@ -7,7 +7,7 @@
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { isUnvouched, type Listing } from '../../../protocol/sales/seller-standing.ts'
 import { type Cluster, type EnteredView, reads } from '../../../state-cluster/index.ts'
-import { readStanding } from '../directory/seller-standings.ts'
+import { readSellerStanding } from '../directory/seller-standings.ts'
 
 type Reader = Pick<Cluster, 'groups' | 'read'>
 
@@ -17,7 +17,7 @@ export async function readEnteredBySeller(
   book: Listing & { readonly id: string },
   payerId?: SubjectId,
 ): Promise<readonly EnteredView[]> {
-  if (!isUnvouched(await readStanding(cluster, book))) return []
+  if (!isUnvouched(await readSellerStanding(cluster, book))) return []
   return await cluster.read(reads.enteredBySeller, { bookId: book.id, ...(payerId && { payerId }) })
 }
 

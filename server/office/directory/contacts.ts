@@ -61,7 +61,18 @@ export async function findErasedHolders(
   const unnamed = paddles.filter(
     ({ bidderId, disclosure = 'id' }) => disclosure !== 'id' && !named.has(bidderId),
   )
-  const found = unnamed.map(async ({ bidderId: buyerId }) =>
+  return await findErased(
+    cluster,
+    unnamed.map(({ bidderId }) => bidderId),
+  )
+}
+
+/** Finds the people who have been erased. It makes one read for each, so leave out those who have a name. */
+export async function findErased(
+  cluster: Cluster,
+  ids: readonly SubjectId[],
+): Promise<ReadonlySet<SubjectId>> {
+  const found = [...new Set(ids)].map(async (buyerId) =>
     (await cluster.read(reads.isErased, { groupId: firstGroup(cluster), buyerId })) ? [buyerId] : [],
   )
   return new Set((await Promise.all(found)).flat())

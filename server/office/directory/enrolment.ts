@@ -12,6 +12,7 @@ import type { AuctionId, RequestId, ServerId, SubjectId } from '../../../protoco
 import type { Guest, GuestResult } from '../../../protocol/office/guests.ts'
 import {
   foldWords,
+  isStandIn,
   nameKey,
   orderedNameKey,
   phoneDigits,
@@ -29,7 +30,14 @@ import { propose } from '../../engine/http/call-parts.ts'
 import { buyerIdOf, newRequestId } from '../../engine/http/derived-ids.ts'
 import type { Directory } from './directory.ts'
 import { buildUpdate, type ChangeBuyer, planUpdate, type UpdateOptions } from './guest-updates.ts'
-import { importConcurrency, needsApproval, planImport, refuseStep, type Step } from './import-plan.ts'
+import {
+  type IdsOf,
+  importConcurrency,
+  needsApproval,
+  planImport,
+  refuseStep,
+  type Step,
+} from './import-plan.ts'
 import { explainLinkRefusal, refuseLinking } from './link-rules.ts'
 
 export interface EnrolmentContext {
@@ -47,6 +55,11 @@ const idsPerGuest = 4
 type SaveChange = (command: ChangeBuyer) => Promise<Reply>
 
 const explain = ({ code, detail }: Explained): string => detail ?? problems[code].title
+
+const buildGuestKey = ({ email, name, namesake = 0 }: Guest): readonly (string | number)[] => [
+  orderedNameKey(name),
+  email === undefined ? namesake : 0,
+]
 
 interface Origin {
   /** The practice sale to which the new people belong. */
@@ -134,11 +147,7 @@ export class Enrolment {
     },
   ): Promise<GuestResult[]> {
     const directory = this.#directory
-    // Release 0.4.0 derived ids from the words of a name in any order.
-    const idsOf = (guest: Guest, mark?: string): SubjectId[] => [
-      ...this.#idsOf(guest, mark),
-      ...(guest.namesake || mark !== undefined ? [] : this.#idsOf(guest, undefined, nameKey(guest.name))),
-    ]
+    const idsOf: IdsOf = (guest, mark) => this.#listEarlierIds(guest, mark)
     const steps = await planImport(directory, guests, idsOf, options.update, options.marks)
     const limit = pLimit(importConcurrency)
     await limit.map(steps, (step) => planUpdate(directory, step, options))
@@ -159,14 +168,28 @@ export class Enrolment {
     })
   }
 
-  #idsOf(
-    { email, name, namesake = 0, paddle, phone, postalAddress }: Guest,
-    buyerMark: string | undefined,
-    legacyKey?: string,
-  ): readonly SubjectId[] {
+  #listEarlierIds(guest: Guest, buyerMark: string | undefined): ReturnType<IdsOf> {
+    const current = this.#idsOf(guest, buyerMark)
+    if (buyerMark !== undefined) return { anywhere: current, inSale: [] }
+
+    // Release 0.4.0 derived ids from the words of a name in any order.
+    const unordered = guest.namesake ? [] : this.#deriveGuestIds(guest, nameKey(guest.name))
+    if (!isStandIn(guest.name)) return { anywhere: [...current, ...unordered], inSale: [] }
+
+    // Up to release 0.12.0, a placeholder's id did not include the sale.
+    return { anywhere: current, inSale: [...this.#deriveGuestIds(guest, buildGuestKey(guest)), ...unordered] }
+  }
+
+  #idsOf(guest: Guest, buyerMark: string | undefined): readonly SubjectId[] {
     if (buyerMark !== undefined)
       return Array.from({ length: idsPerGuest }, (_, at) => this.deriveId('platform buyer', [buyerMark, at]))
-    const key = legacyKey ?? [orderedNameKey(name), email === undefined ? namesake : 0]
+
+    // A placeholder stands for a seat at one sale, which somebody else may take at the next.
+    const key = buildGuestKey(guest)
+    return this.#deriveGuestIds(guest, isStandIn(guest.name) ? [...key, this.#directory.sale?.id ?? ''] : key)
+  }
+
+  #deriveGuestIds({ email, paddle, phone, postalAddress }: Guest, key: unknown): readonly SubjectId[] {
     const mark =
       email ?? (phone === undefined ? [paddle, foldWords(postalAddress ?? '')] : phoneDigits(phone))
     return Array.from({ length: idsPerGuest }, (_, at) => this.deriveId('guest list', [key, mark, at]))

@@ -50,7 +50,14 @@ export interface Step {
 }
 
 /** The ids that an earlier import by the caller may have given to this guest. */
-export type IdsOf = (guest: Guest, mark?: string) => readonly SubjectId[]
+export type IdsOf = (
+  guest: Guest,
+  mark?: string,
+) => {
+  readonly anywhere: readonly SubjectId[]
+  /** These count only for a person who has a paddle in this sale. */
+  readonly inSale: readonly SubjectId[]
+}
 
 const withoutEmail = ({ email: _, ...guest }: Guest): Guest => guest
 const isOpen = ({ outcome }: Step): boolean => outcome === 'added'
@@ -73,22 +80,36 @@ export async function planImport(
   const limit = pLimit(importConcurrency)
   const { cluster } = directory
   const earlierIds = open.map(({ guest, mark }) => [
-    ...idsOf(guest, mark),
-    ...(guest.email === undefined || mark !== undefined ? [] : idsOf(withoutEmail(guest))),
+    idsOf(guest, mark),
+    ...(guest.email === undefined || mark !== undefined ? [] : [idsOf(withoutEmail(guest))]),
   ])
+  const ids = earlierIds.flat().flatMap(({ anywhere, inSale }) => [...anywhere, ...inSale])
   const [roster, imported, ...byEmail] = await Promise.all([
     directory.readRoster(),
-    cluster.read(reads.people, { ids: earlierIds.flat() }),
+    cluster.read(reads.people, { ids }),
     ...open.map(({ guest: { email } }) =>
       email === undefined ? [] : limit(() => cluster.read(reads.peopleByEmail, { email })),
     ),
   ])
-  const claimants = await directory.keepMatchable(byEmail.flat())
+  // A placeholder may have its host's address, which must not lead to the placeholder of another sale. Somebody who has
+  // verified the address is a real person, whatever their name.
+  const isSeatElsewhere = (person: Person): boolean =>
+    directory.sale !== undefined &&
+    !roster.paddles.has(person.id) &&
+    person.emailStatus !== 'verified' &&
+    isOpenSeat(person)
+  const claimants = (await directory.keepMatchable(byEmail.flat())).filter((one) => !isSeatElsewhere(one))
   const matcher = new Matcher(roster, claimants)
   const importedById = new Map(imported.map((one) => [one.id, { ...one, id: one.mergedInto ?? one.id }]))
   // The surest matches go first, so that a weaker one cannot take their person.
   for (const step of open) matcher.matchByNameAndAddress(step)
-  const earlier = earlierIds.map((ids) => ids.flatMap((id) => importedById.get(id) ?? []))
+  const findImported = (some: readonly SubjectId[]) => some.flatMap((id) => importedById.get(id) ?? [])
+  const earlier = earlierIds.map((ofGuest) =>
+    ofGuest.flatMap(({ anywhere, inSale }) => [
+      ...findImported(anywhere),
+      ...findImported(inSale).filter(({ id }) => roster.paddles.has(id)),
+    ]),
+  )
   for (const step of open) matcher.matchByPaddle(step, mayRename)
   for (const [at, step] of open.entries()) matcher.matchByDetails(step, directory, earlier[at] ?? [])
   for (const [at, step] of open.entries()) matcher.matchByEarlierImport(step, earlier[at] ?? [])
@@ -98,6 +119,14 @@ export async function planImport(
   else await planPaddles(directory, roster, open)
   return steps
 }
+
+/** Whether a person is surely a placeholder. Guest is also a family name, whose bearer keeps one record. */
+const isOpenSeat = ({ name }: Pick<Guest, 'name'>): boolean =>
+  isStandIn(name) && !/(?<!\bs) guest$/.test(foldWords(name))
+
+/** A placeholder's address may have stayed with whoever took the seat before. `Ann Lee +1` can still be Ann Lee. */
+const mayStandFor = (guest: Guest, ownerName: string): boolean =>
+  !isOpenSeat(guest) || `${orderedNameKey(guest.name)} `.startsWith(`${orderedNameKey(ownerName)} `)
 
 /** Refuses invalid guests, and finds the ones that repeat an earlier guest or share an address with one. */
 function checkBatch(guests: readonly Guest[]): readonly Step[] {
@@ -272,7 +301,9 @@ class Matcher {
     // A guest of this sale with another name is more likely a partner than the same person.
     this.take(
       step,
-      owners.filter(({ id, name }) => !this.#roster.paddles.has(id) || isShortForm(name, step.guest.name)),
+      owners.filter(({ id, name }) =>
+        this.#roster.paddles.has(id) ? isShortForm(name, step.guest.name) : mayStandFor(step.guest, name),
+      ),
     )
     if (step.person?.email !== step.guest.email && owners[0] !== undefined)
       dropSharedAddress(step, owners[0].name)

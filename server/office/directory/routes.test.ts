@@ -310,6 +310,55 @@ describe('POST /people/import', () => {
 })
 
 describe('a later guest list', () => {
+  test('a placeholder belongs to one sale, and a guest whose name is Guest keeps one record', async () => {
+    const first = await newSale()
+    const next = await newSale({ seller: first.seller })
+    const people = [
+      { name: 'Guest of Dale' },
+      { name: 'Guest of Moor', email: 'moor@seats.example' },
+      { name: 'Chris Guest', email: 'chris@seats.example' },
+    ]
+    const importInto = async (saleId: string) =>
+      (await importPeople(operator, { saleId, people })).map(({ id }) => id)
+
+    const earlier = await importInto(first.saleId)
+    const arrival = { bidderId: earlier[0], name: 'Quinn Park' }
+    expect((await post(`/sales/${first.saleId}/arrivals`, operator, arrival)).status).toBeLessThan(300)
+
+    const later = await importInto(next.saleId)
+    expect(later.map((id) => earlier.includes(id))).toEqual([false, false, true])
+    expect(await importInto(first.saleId)).toEqual(earlier)
+    expect(await importInto(next.saleId)).toEqual(later)
+  })
+
+  test('a placeholder with its host’s address does not become the guest who took that seat before', async () => {
+    const first = await newSale()
+    const next = await newSale()
+    const people = [{ name: 'Guest of Fell', email: 'fell@seats.example' }]
+    const [seat] = await importPeople(operator, { saleId: first.saleId, people })
+    const arrival = { bidderId: seat?.id, name: 'Robin Park' }
+    expect((await post(`/sales/${first.saleId}/arrivals`, operator, arrival)).status).toBeLessThan(300)
+
+    const [later] = await importPeople(operator, { saleId: next.saleId, people })
+    expect(await names(operator, { saleId: next.saleId })).toEqual(['Guest of Fell'])
+    expect(await importPeople(operator, { saleId: next.saleId, people })).toMatchObject([{ id: later?.id }])
+  })
+
+  test.each([
+    ['Partner Freight', 'Partner Freight', 'freight@seats.example'],
+    ['Ida Lund', 'Ida Lund +1', 'ida@seats.example'],
+  ])(
+    '%s keeps a verified account, although the row %s looks like a placeholder',
+    async (name, row, email) => {
+      const { id } = await register({ name, email })
+      await signIn(email)
+      const { saleId } = await newSale()
+
+      const results = await importPeople(operator, { saleId, people: [{ name: row, email }] })
+      expect(results).toMatchObject([{ outcome: 'joined', id }])
+    },
+  )
+
   test('namesakes stay apart, across batches and on a repeat', async () => {
     const { saleId, seller } = await newSale()
     const hill = { name: 'Guest of Hill' }

@@ -55,7 +55,7 @@ export async function readSellerFacts(cluster: Reader, entries: readonly Consign
 }
 
 /** For work that has no caller, such as a card charge. Rejects with `ClusterError`. */
-export async function readStanding(cluster: Reader, listing: Listing): Promise<SellerStanding> {
+export async function readSellerStanding(cluster: Reader, listing: Listing): Promise<SellerStanding> {
   if (listing.listedAs === 'house') return 'house'
   const entries = await readConsignors(cluster, [listing.sellerId, platformId])
   return decideStanding(await readSellerFacts(cluster, entries), listing)
@@ -67,7 +67,7 @@ export async function readCopyOwner(
   caller: Identity,
   sale: Listing,
 ): Promise<ListedAs | undefined> {
-  const standing = await readStanding(cluster, sale)
+  const standing = await readSellerStanding(cluster, sale)
   if (standing === 'house') return 'house'
   if (actsAs(caller, sale.sellerId)) return chooseListedAs(caller)
   return standing === 'unknown' ? undefined : 'independent'

@@ -11,7 +11,7 @@ import { isOutside } from '../../engine/auth/outside.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
 import type { OutboxFacts } from '../../engine/jobs/outbox-facts.ts'
-import { readListing, readSellerFacts, readStanding } from '../directory/seller-standings.ts'
+import { readListing, readSellerFacts, readSellerStanding } from '../directory/seller-standings.ts'
 
 type FindSeller = (homeId: string) => Promise<NoticeSeller | undefined>
 
@@ -24,7 +24,7 @@ export async function readSeller(cluster: Cluster, homeId: string): Promise<Noti
   if (listing === undefined) return undefined
 
   const { sellerId: id } = listing
-  const standing = await readStanding(cluster, listing)
+  const standing = await readSellerStanding(cluster, listing)
   // An unknown seller from an identity provider may be an operator, whose guests must still get their mail.
   if (!isUnvouched(standing) || (standing === 'unknown' && isOutside(id))) return undefined
 

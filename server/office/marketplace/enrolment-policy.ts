@@ -7,7 +7,7 @@ import { actsAs } from '../../engine/auth/caller.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
 import { copyRegisterToAll } from '../directory/consignor-register.ts'
-import { readCopyOwner, readStanding } from '../directory/seller-standings.ts'
+import { readCopyOwner, readSellerStanding } from '../directory/seller-standings.ts'
 import { enrolCaller, enrolSeller, readFee } from './sellers.ts'
 
 /** A copy belongs to the seller of the original, and bears the fee only if that seller is in the register. */
@@ -29,7 +29,7 @@ export async function enrolForCopy(call: Call, sale: SaleView): Promise<Verdict>
 
 /** A relisted lot keeps its seller, so a member of the sale's staff does not become one by relisting it. */
 export async function enrolForRelisting(call: Call, book: BillingBookView): Promise<Verdict> {
-  if (!actsAs(identityOf(call), book.sellerId) || (await readStanding(call.cluster, book)) === 'house')
+  if (!actsAs(identityOf(call), book.sellerId) || (await readSellerStanding(call.cluster, book)) === 'house')
     return undefined
   return enrolCaller(call)
 }

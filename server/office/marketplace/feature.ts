@@ -7,6 +7,7 @@ import { StandingsReader } from '../directory/seller-standings.ts'
 import { OwnSellers } from './own-sellers.ts'
 import { marketplacePolicy } from './policy.ts'
 import { marketplaceHandlers } from './routes.ts'
+import { marketplaceMeters } from './sellers.ts'
 import { type SitePoster, SiteWebhookJob } from './site-webhooks.ts'
 
 export const marketplace = {
@@ -16,6 +17,7 @@ export const marketplace = {
     const ownSellers = new OwnSellers(directCluster, config)
     return {
       ...marketplacePolicy,
+      meters: marketplaceMeters,
       prepareCaller: ({ cluster }) => standings.catchUp(cluster),
       noteOwnCaller: (call) => ownSellers.note(identityOf(call)),
     }

@@ -3,7 +3,6 @@
  *
  * Source: docs/internals/spec.md SHARE5, SELLER14.
  */
-import { sum } from 'es-toolkit'
 import { readPages } from '../../../lib/runtime/read-pages.ts'
 import { isId, type SubjectId } from '../../../protocol/ids.ts'
 import type { Listing } from '../../../protocol/sales/seller-standing.ts'
@@ -15,16 +14,11 @@ import { subjectOf } from '../../engine/auth/caller.ts'
 import { problemAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
-import { countUnfinishedLots, lotsPerSellerMax, tooManyLots } from '../directory/seller-lots.ts'
+import { countSales, countUnfinishedLots, lotsPerSellerMax, tooManyLots } from '../directory/seller-lots.ts'
 import { readFee } from './sellers.ts'
 
 /** Drafts and practice sales count too. A group holds fifty times as many. */
 export const salesPerSellerMax = 200
-
-async function countSales(cluster: Cluster, sellerId: SubjectId): Promise<number> {
-  const counts = cluster.groups.map((groupId) => cluster.read(reads.salesOfSeller, { groupId, sellerId }))
-  return sum(await Promise.all(counts))
-}
 
 const isIndependent = ({ identity }: Call, listing?: Listing): boolean =>
   findStanding(identity, listing) === 'independent'

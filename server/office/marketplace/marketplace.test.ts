@@ -1,3 +1,4 @@
+import { groupBy, uniqBy } from 'es-toolkit'
 import { expect, test } from 'vitest'
 import { systemClock } from '../../../lib/runtime/clock.ts'
 import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
@@ -117,10 +118,11 @@ test('SELLER3 the stream follows the money, and shows a seller only their own cu
   expect(await get('/marketplace/events?after=1-1.1-1')).toMatchObject({ code: 'cursor_unknown' })
 })
 
-test('SELLER4 two servers deliver each event once and in order, although the receiver fails', async () => {
+test('SELLER4 two servers deliver each event in the order of its sale, although the receiver fails', async () => {
   const { cluster } = house
   await sell(house.operatorToken, ann)
-  const wanted = (await readEvents()).map(({ id }) => id)
+  const wanted = await readEvents()
+  const bySale = (events: readonly MoneyEvent[]) => groupBy(events, ({ bookId }) => bookId)
   const webhook = {
     id: 'site',
     url: 'https://site.invalid/',
@@ -130,14 +132,15 @@ test('SELLER4 two servers deliver each event once and in order, although the rec
     failures: 0,
   }
   await cluster.propose(firstGroup(cluster), { type: 'save_site_webhook', webhook })
-  const [received, faults]: [string[], unknown[]] = [[], []]
+  const [received, faults]: [MoneyEvent[], unknown[]] = [[], []]
   let attempts = 0
   const sitePoster = {
     timeoutMs: 60_000,
     findFault: () => undefined,
     deriveSecret: () => '',
     close: () => undefined,
-    post: async (_: unknown, id: string) => (++attempts === 2 ? 'status 500' : void received.push(id)),
+    post: async (_: unknown, _id: string, body: string) =>
+      ++attempts === 2 ? 'status 500' : void received.push(JSON.parse(body).data),
   }
   const context = {
     cluster,
@@ -149,7 +152,10 @@ test('SELLER4 two servers deliver each event once and in order, although the rec
   const jobs = [new SiteWebhookJob(context), new SiteWebhookJob(context)]
   try {
     for (const job of jobs) job.start()
-    await expect.poll(() => received, { timeout: 30_000 }).toEqual(wanted)
+    // The server that retries may repeat events of other sales, which were in flight during the failure.
+    await expect
+      .poll(() => bySale(uniqBy(received, ({ id }) => id)), { timeout: 30_000 })
+      .toEqual(bySale(wanted))
     await expect.poll(() => readSiteWebhooks(cluster), { timeout: 30_000 }).toMatchObject([{ failures: 0 }])
   } finally {
     for (const job of jobs) job.stop()

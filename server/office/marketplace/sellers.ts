@@ -5,6 +5,7 @@ import type { Commission } from '../../../protocol/office/billing/consignors.ts'
 import { platformId, vouchedOrigin } from '../../../protocol/office/billing/marketplace-terms.ts'
 import { type Cluster, type Reply, reads } from '../../../state-cluster/index.ts'
 import { chooseListedAs } from '../../engine/access/listed-as.ts'
+import { type Meters, measureBands, watchSettings } from '../../engine/access/meters.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
 import { rejectionAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
@@ -43,6 +44,18 @@ export async function saveSeller(
   if (vouched === undefined || vouched === isVouched(entry)) return saveConsignor(cluster, entry)
   return saveConsignor(cluster, { ...entry, origin: vouched ? vouchedOrigin : platformId })
 }
+
+/** What the audit events of these two changes record. */
+export const marketplaceMeters = {
+  'platform-fee': watchSettings(async ({ cluster }) => {
+    const fee = await readFee(cluster)
+    return fee === null ? {} : { ...measureBands('platformFee', fee.bands), platformFeeMinimum: fee.minimum }
+  }),
+  seller: watchSettings(async ({ cluster }, { subject }) => {
+    const [entry] = await readConsignors(cluster, [subject as SubjectId])
+    return entry === undefined ? {} : { name: entry.names[0], vouched: isVouched(entry) }
+  }),
+} satisfies Partial<Meters>
 
 /** Call before the caller creates a listing of their own. Resolves with a refusal if they could not be paid. */
 export async function enrolCaller(call: Call): Promise<HttpAnswer | undefined> {

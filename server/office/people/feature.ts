@@ -17,6 +17,7 @@ import { doorHandlers } from './door/routes.ts'
 import { findStoredId, personGuards } from './guards.ts'
 import { identityHandlers } from './identity/routes.ts'
 import { overviewHandlers } from './overview.ts'
+import { personLookups } from './person-lookups.ts'
 import { peoplePolicy } from './policy.ts'
 import type { EmailSignIn } from './sign-in/email-sign-in.ts'
 import { signInHandlers } from './sign-in/routes.ts'
@@ -47,6 +48,7 @@ export const people = {
     guards: personGuards,
     findKeptId: (id) => engine.tokens.merges.resolve(id),
     findStoredId,
+    personLookups,
   }),
   jobs: (context: Engine & Pick<DebtSources, 'orderDesk'> & { readonly emailSignIn: EmailSignIn }): Job[] => [
     new ErasureSweeper({ ...context, cluster: context.directCluster, fault: context.faults.report }),

@@ -10,7 +10,7 @@ import type { DoorGuestBody } from '../../../protocol/office/door.ts'
 import type { PersonInSale, PersonOverviewBody } from '../../../protocol/office/person-overview.ts'
 import type { PaddleBody } from '../../../protocol/sales/sale-answers.ts'
 import { type PaddleView, reads, type SaleView } from '../../../state-cluster/index.ts'
-import { isStaff, may } from '../../engine/access/policy.ts'
+import { may } from '../../engine/access/policy.ts'
 import { jsonAnswer, problemAnswer } from '../../engine/http/answers.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
@@ -44,11 +44,15 @@ export function overviewHandlers({ orderDesk }: Orders) {
 const noSuchPerson = (): HttpAnswer =>
   problemAnswer('not_found', { detail: 'there is no such person among those you may see' })
 
+/** A bookkeeper sees people on records of money. A cataloguer sees none. */
+const worksWithPeople = (identity: Call['identity'], sale: SaleView): boolean =>
+  may(identity, 'paddles.read', sale) || may(identity, 'money.read', sale)
+
 /** The caller's sales in which the person has a paddle, newest first. The remaining id's paddle is preferred. */
 async function listPlaces({ cluster, identity }: Call, person: ResolvedPerson): Promise<Place[]> {
   const places = new Map<SaleId, Place>()
   for (const { paddle, sale } of await readHeldPaddles(cluster, person))
-    if (!places.has(sale.id) && isStaff(identity, sale)) places.set(sale.id, { sale, paddle })
+    if (!places.has(sale.id) && worksWithPeople(identity, sale)) places.set(sale.id, { sale, paddle })
   return [...places.values()].sort((one, other) => other.sale.madeMs - one.sale.madeMs)
 }
 
@@ -58,7 +62,7 @@ async function choosePlace(
 ): Promise<Place | undefined> {
   const saleId = query.saleId as SaleId | undefined
   const sale = saleId && (await cluster.read(reads.sale, { saleId }))
-  if (sale === undefined || !isStaff(identity, sale)) return places[0]
+  if (sale === undefined || !worksWithPeople(identity, sale)) return places[0]
   return places.find((place) => place.sale.id === saleId) ?? { sale, paddle: undefined }
 }
 

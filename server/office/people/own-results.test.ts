@@ -61,6 +61,8 @@ test('LIST4 lists each ended lot of a merged person once, as it stands now, at a
   const repriced = await sellChairs('repriced', [sam])
   const lost = await sellChairs('lost', [duplicate, rival])
   await sellChairs('withdrawn', [sam, rival], 'cancel')
+  await sellChairs('withdrawn while leading', [rival, duplicate], 'cancel')
+  await sellChairs('withdrawn without a bid of theirs', [rival], 'cancel')
   await sellChairs('running', [sam, rival], '')
   await send(`${(await sellChairs('returned', [duplicate])).purchase}/void`, { reason: 'Returned' })
   clock.advance(10)
@@ -73,6 +75,7 @@ test('LIST4 lists each ended lot of a merged person once, as it stands now, at a
     ['won', { type: 'won', quantity: 20, total: 20_000 }],
     ['repriced', { type: 'won', quantity: 20, total: 9_001 }],
     ['returned', 10_000],
+    ['withdrawn while leading', { type: 'withdrawn' }],
     ['withdrawn', { type: 'withdrawn' }],
     ['lost', { type: 'outbid' }],
   ]
@@ -82,6 +85,25 @@ test('LIST4 lists each ended lot of a merged person once, as it stands now, at a
   )
   expect(await list(sam.token, { status: 'ended', saleId: lost.saleId })).toEqual(expected.slice(-1))
   expect(await list(sam.token, { status: 'ended', from: Date.now() + 60_000 })).toEqual([])
+})
+
+test('LIST4 lists a withdrawn single item, sealed bid and absentee bid', async () => {
+  const sale = await send('/sales', { title: 'A sale', mode: 'live' })
+  const { token } = await send('/buyers', { name: 'Ada', sale: { id: sale.id } })
+  const terms = { openingBid: 500, durationMs: 3_600_000 }
+  const lots = [
+    await send('/auctions', { title: 'single', ...terms }),
+    await send('/auctions', { title: 'sealed', format: 'sealed', ...terms }),
+    await send(`/sales/${sale.id}/lots`, { lot: '1', title: 'absentee', openingBid: 500 }),
+  ]
+  for (const { id } of lots) {
+    await send('/bids', { auctionId: id, amount: 900 }, token)
+    await send(`/auctions/${id}/cancel`)
+    clock.advance(10)
+  }
+
+  const expected = ['absentee', 'sealed', 'single'].map((title) => [title, { type: 'withdrawn' }])
+  for (const limit of [1, 100]) expect(await list(token, { status: 'ended', limit })).toEqual(expected)
 })
 
 test.each(['status=ended&after=x', 'status=ended&after=1.2', 'status=lost'])(

@@ -3,6 +3,7 @@
  *
  * Every step can be repeated without effect, so sending the file again finishes an interrupted import.
  */
+import { pick } from 'es-toolkit'
 import pLimit from 'p-limit'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import { problems } from '../../../protocol/http/problems.ts'
@@ -16,12 +17,13 @@ import type {
   ResultsImportedBody,
 } from '../../../protocol/office/platform-results.ts'
 import { lotIdOf } from '../../../protocol/sales/lots.ts'
-import { type Command, reads } from '../../../state-cluster/index.ts'
+import { ClusterError, type Command, type Rejected, reads } from '../../../state-cluster/index.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
 import { type Explained, jsonAnswer } from '../../engine/http/answers.ts'
 import { actorOf, identityOf, propose } from '../../engine/http/call-parts.ts'
 import { newRequestId } from '../../engine/http/derived-ids.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
+import { causeOf } from '../../engine/rejections/rejection-causes.ts'
 import { type InvoiceSender, issueReplacements } from '../billing/mail-invoices.ts'
 import { Directory } from '../directory/directory.ts'
 import { Enrolment } from '../directory/enrolment.ts'
@@ -56,7 +58,7 @@ export function platformHandlers(context: PlatformContext, refuseEdit: RefuseEdi
         return (row: PlatformResult) => recordedBuyers.get(row) ?? find(row)
       }
       const findKnown = await enrol(rows, true)
-      const results = await limit.map(rows, (row) => planResult(cluster, sale.id, body, row, findKnown(row)))
+      const results = await limit.map(rows, (row) => previewResult(call, sale.id, body, row, findKnown(row)))
       const unsold =
         body.unsold && (await limit.map(body.unsold, (row) => compareUnsold(cluster, sale.id, row)))
       if (!dryRun) {
@@ -78,6 +80,39 @@ export function platformHandlers(context: PlatformContext, refuseEdit: RefuseEdi
 const isDue = ({ isMailHeld, outcome }: ResultOutcome, { holdsMail }: HttpBodyOf<'importResults'>): boolean =>
   outcome === 'sold' || outcome === 'repriced' || (isMailHeld === true && !holdsMail)
 
+/** Plans a row, and refuses it if the command that would sell the lot is going to. */
+async function previewResult(
+  call: Call,
+  saleId: SaleId,
+  body: HttpBodyOf<'importResults'>,
+  row: PlatformResult,
+  buyer: GuestResult,
+): Promise<ResultOutcome> {
+  const { cluster } = call
+  const plan = await planResult(cluster, saleId, body, row, buyer)
+  if (plan.outcome !== 'sold' && plan.outcome !== 'conflict') return plan
+
+  const auctionId = lotIdOf(saleId, row.lot)
+  const wanted = { saleId, auctionId, price: row.hammerPrice, ...(buyer.id && { personId: buyer.id }) }
+  const refusal = await cluster.read(reads.resultRefusal, wanted).catch((error: unknown) => {
+    // Fallback for release 0.12.0, whose state nodes lack the read.
+    if (error instanceof ClusterError && error.code === 'unsupported') return undefined
+    throw error
+  })
+  if (refusal === undefined) return plan
+
+  const reply = { ok: false, ...refusal } as Rejected
+  const command: Command = {
+    type: 'enter_paper_result',
+    ...actorOf(call),
+    auctionId,
+    paddle: buyer.paddle ?? 0,
+    amount: row.hammerPrice,
+  }
+  const detail = await causeOf(cluster, cluster.groupOf(auctionId), command, reply)
+  return { ...pick(plan, ['differs', 'lotTitle']), ...refuseRow(detail ?? problems[reply.code].title) }
+}
+
 async function recordResult(
   call: Call,
   saleId: SaleId,
@@ -87,7 +122,7 @@ async function recordResult(
 ): Promise<ResultOutcome> {
   const { cluster } = call
   // The lot may have changed while the buyers were added.
-  const plan = await planResult(cluster, saleId, body, row, buyer)
+  const plan = await previewResult(call, saleId, body, row, buyer)
   if (!isDue(plan, body)) return plan
   const { isMailHeld, ...done } = plan
   const { outcome, paddle } = plan

@@ -35,6 +35,7 @@ import { actorOf, identityOf, propose } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
 import type { HttpAnswer } from '../../engine/transport/socket.ts'
 import { eveningHandlers } from './evening-routes.ts'
+import { readKeptConsignors } from './kept-consignors.ts'
 import { planEditedDate } from './new-date.ts'
 import { groupOf, lotsPerPage } from './routes.ts'
 import { buildSalePatch, findTimeZoneFault, keepTaxRules, saleBody } from './sale-bodies.ts'
@@ -145,9 +146,11 @@ async function listCatalogue(call: Call<HttpQueryOf<'catalogue'>>, sale: SaleVie
     ...(after !== undefined && { after }),
   })
   if (page === undefined) return problemAnswer('sale_not_found')
+  const describeKept = await readKeptConsignors(call, sale.id, page.lots)
   const lots = page.lots.map((lot) => ({
     lot: lotOfId(lot.id)?.number ?? '',
     ...staffTermsBody(lot, showsReserves),
+    ...describeKept(lot),
   }))
   return jsonAnswer(200, { ...page, lots, showsReserves } satisfies CatalogueBody)
 }
@@ -159,7 +162,12 @@ async function showTerms(call: Call): Promise<HttpAnswer> {
   if (found !== undefined) {
     const sale = lot && (await findSale(call, lot.saleId))
     const showsReserve = may(call.identity, 'reserves.read', sale ?? found)
-    return jsonAnswer(200, { ...(lot && { lot: lot.number }), ...staffTermsBody(found, showsReserve) })
+    const describeKept = await readKeptConsignors(call, lot?.saleId ?? auctionId, [found])
+    return jsonAnswer(200, {
+      ...(lot && { lot: lot.number }),
+      ...staffTermsBody(found, showsReserve),
+      ...describeKept(found),
+    })
   }
   const { code, message } = await missingAuction(call.cluster, auctionId)
   return problemAnswer(code, { detail: message })

@@ -25,7 +25,7 @@ import { placesFrom } from '../../engine/streams/stream-pages.ts'
 import { findScope } from '../billing/consignor-scope.ts'
 import { readPurchases } from '../billing/find-book.ts'
 import { readConsignors } from '../directory/consignor-register.ts'
-import { readPeople } from '../directory/contacts.ts'
+import { findErased, readPeople } from '../directory/contacts.ts'
 import { filterVisiblePeople } from '../directory/person-access.ts'
 import { readStaffNames } from '../directory/staff-names.ts'
 
@@ -118,7 +118,12 @@ async function describeActs(
   acts: readonly Act[],
 ): Promise<HistoryEntry[]> {
   const { cluster } = call
-  const names = await readNames(call, book, uniq(acts.flatMap(({ person }) => person ?? [])))
+  const people = uniq(acts.flatMap(({ person }) => person ?? []))
+  const names = await readNames(call, book, people)
+  const erased = await findErased(
+    cluster,
+    people.filter((id) => !names.has(id)),
+  )
   const records = uniq(acts.flatMap(({ object = '' }) => (bookIdOfRecord(object) === book.id ? object : [])))
   const invoices = new Map<string, string>()
   for (const invoiceId of records) {
@@ -140,6 +145,7 @@ async function describeActs(
       line,
       actorName: actor && names.get(actor),
       personName: person && names.get(person),
+      isPersonErased: (person && erased.has(person)) || undefined,
       lot: lot ?? lots.get(object) ?? lotOfId(object as AuctionId)?.number,
       // An act on a paddle has the object `SALE/NUMBER`.
       paddle: Number(object.split('/')[1]) || undefined,

@@ -5,6 +5,7 @@
  */
 
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
+import { pickLaterWork } from '../../../protocol/sales/later-work.ts'
 import type { DeskBody, WrittenBid, WrittenBidsBody } from '../../../protocol/sales/live-sales.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { type Command, reads, type SaleView, type WrittenBidView } from '../../../state-cluster/index.ts'
@@ -97,7 +98,7 @@ async function showDesk(context: Context, call: Call, sale: SaleView): Promise<H
   const auctionId = call.params['id'] as AuctionId
   const desk = await call.cluster.read(reads.desk, { auctionId })
   if (desk === undefined) return problemAnswer('auction_not_found')
-  const { current, reserve, soldBelowReserve, writtenBids } = desk
+  const { current, reopening, reserve, soldBelowReserve, writtenBids } = desk
   const describe = await readHolders(context, call, sale, [...writtenBids, current ?? {}])
   return jsonAnswer(200, {
     auction: wireView(desk.auction),
@@ -112,5 +113,6 @@ async function showDesk(context: Context, call: Call, sale: SaleView): Promise<H
     }),
     writtenBids: writtenBids.map((bid) => writtenBidBody(bid, describe)),
     ...(soldBelowReserve && { soldBelowReserve }),
+    ...(reopening && { reopening: { ...reopening, laterWork: pickLaterWork(reopening.laterWork) } }),
   } satisfies DeskBody)
 }

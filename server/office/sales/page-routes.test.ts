@@ -157,13 +157,50 @@ it('PAGE8 a search reads a bounded part for each page, and misses nothing', asyn
     description: 'Un violín de Cremona',
     images: [{ url: '/pictures/a.jpg', thumbnail: '/pictures/b.jpg' }],
   }
-  for (let at = 0; at < 12; at++) await house.createAuction(at % 2 === 0 ? { item } : { currency: 'EUR' })
   const id = await house.createAuction({ item, currency: 'EUR' })
-  const path = '/auctions?q=cremona+VIOLIN&currency=EUR&limit=1&item=picture'
+  for (let at = 0; at < 12; at++) await house.createAuction(at % 2 === 0 ? { item } : { currency: 'EUR' })
+  const path = '/auctions?q=cremona+VIOLIN&currency=EUR&limit=1&item=picture&order=newest'
   const { auctions, next } = (await house.ask(path)).body
   expect(auctions).toEqual([])
   expect((await house.ask(`${path}&after=${encodeURIComponent(String(next))}`)).body['auctions']).toEqual([
     expect.objectContaining({ id, item: { images: [{ url: '/pictures/b.jpg' }] } }),
+  ])
+})
+
+it('PAGE8 a search lists the lot’s number first, then whole words, then parts, at any page size', async () => {
+  const { house } = await open()
+  const token = house.operatorToken
+  const { id } = await house.call(token, 'createSale', { body: { title: 'A sale' } })
+  const titles = ['Spring 1905', 'Ring, size 5', 'Earrings', 'A rug', 'A ring']
+  for (const [at, title] of titles.entries()) {
+    const body = { lot: String(at + 1), title, openingBid: 100, durationMs: 3_600_000 }
+    await house.ask(`/sales/${id}/lots`, { token, body })
+  }
+  async function search(query: object): Promise<string[]> {
+    const found: string[] = []
+    let after: string | undefined
+    do {
+      const page = await house.call(token, 'listAuctions', { query: { ...query, ...(after && { after }) } })
+      found.push(...page.auctions.map(({ title }) => title))
+      after = page.next
+    } while (after !== undefined)
+    return found
+  }
+
+  for (const query of [{ limit: 1 }, { limit: 3, order: 'closing' }, {}]) {
+    expect(await search({ q: 'ring', ...query })).toEqual([
+      'Ring, size 5',
+      'A ring',
+      'Spring 1905',
+      'Earrings',
+    ])
+    expect(await search({ q: '5', ...query })).toEqual(['A ring', 'Ring, size 5', 'Spring 1905'])
+  }
+  expect(await search({ q: 'ring', order: 'newest' })).toEqual([
+    'A ring',
+    'Ring, size 5',
+    'Earrings',
+    'Spring 1905',
   ])
 })
 

@@ -216,7 +216,11 @@ describe('sales over HTTP', () => {
     await post(`/sales/${id}/paddle`, dan)
     const body = { bidderId: 'dan', reason: 'never pays' }
     expect(await post('/blocks', seller, body)).toMatchObject({ status: 403 })
-    expect((await post('/blocks', operator, body)).body).toEqual({ bidderId: 'dan', blocked: true })
+    expect((await post('/blocks', operator, body)).body).toEqual({
+      bidderId: 'dan',
+      matched: { id: 'dan' },
+      blocked: true,
+    })
     expect(await post('/bids', dan, { auctionId: `${id}:1`, amount: 20_000 })).toMatchObject({
       status: 403,
       body: { code: 'bidder_blocked' },

@@ -7,7 +7,13 @@
 import { LRUCache } from 'lru-cache'
 import { iteratePages } from '../../../lib/runtime/read-pages.ts'
 import { readLotRanges } from '../../../protocol/auctions/lot-ranges.ts'
-import { matchWords, putBestFirst, type SearchText, searchTextOf } from '../../../protocol/auctions/search.ts'
+import {
+  matchRanks,
+  matchWords,
+  rankMatch,
+  type SearchText,
+  searchTextOf,
+} from '../../../protocol/auctions/search.ts'
 import { isNumberOnly, type Wanted } from '../../../protocol/auctions/search-query.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { lotIdOf, lotNumberShape } from '../../../protocol/sales/lots.ts'
@@ -29,7 +35,7 @@ interface LotQuery extends Wanted {
   readonly identity: Identity
   /** In the order in which they are searched. */
   readonly sales: readonly SaleView[]
-  /** The search opens no further sale once it has more matches than this. */
+  /** The search opens no further sale once it has more matches by number or by whole words than this. */
   readonly limit: number
   /** The search reads the words of no further archived sale after this many archived lots. */
   readonly archivedLotsMax: number
@@ -44,7 +50,7 @@ export interface LotMatch {
 
 interface Matches {
   readonly numbered: LotMatch[]
-  readonly worded: LotMatch[]
+  readonly worded: (LotMatch & { readonly words: SearchText })[]
 }
 
 interface ArchivedLot {
@@ -67,17 +73,19 @@ export class LotSearch {
     this.#catalogues = catalogues
   }
 
-  /** Lots with that number come first. `salesSearched` counts the first sales that were searched whole. Rejects with `ClusterError`. */
+  /** Lots with that number come first, and then whole words. `salesSearched` counts the first sales that were searched whole. Rejects with `ClusterError`. */
   async find(query: LotQuery): Promise<{ readonly matches: LotMatch[]; readonly salesSearched: number }> {
     const { archivedLotsMax, cluster, label, limit, sales } = query
     const numbered: LotMatch[] = []
-    const worded: LotMatch[] = []
+    const whole: LotMatch[] = []
+    const partial: LotMatch[] = []
+    const rank = rankMatch(query.text)
     let lots = 0
     let archivedLots = 0
     let salesSearched = 0
 
     for (const [at, sale] of sales.entries()) {
-      const isEnough = numbered.length + (label === undefined ? worded.length : 0) > limit
+      const isEnough = numbered.length + (label === undefined ? whole.length : 0) > limit
       if (isEnough || lots >= lotsSearchedMax) break
       lots += sale.lots
 
@@ -89,16 +97,19 @@ export class LotSearch {
 
       const found = await (isArchived ? this.#findInArchive(query, sale) : this.#findInCatalogue(query, sale))
       numbered.push(...found.numbered)
-      worded.push(...found.worded)
+      for (const match of found.worded) {
+        const list = rank(match.words) === matchRanks.parts ? partial : whole
+        list.push(match)
+      }
     }
-    return { matches: [...numbered, ...worded], salesSearched }
+    return { matches: [...numbered, ...whole, ...partial], salesSearched }
   }
 
   async #findInCatalogue(query: LotQuery, sale: SaleView): Promise<Matches> {
     const withDrafts = sale.unpublishedLots !== undefined && may(query.identity, 'catalogue.read', sale)
     const index = await this.#catalogues.readTexts(withDrafts ? { ...sale, stage: 'draft' } : sale)
-    const list = (lots: readonly string[]): LotMatch[] =>
-      index.pick(lots).map(({ text: { id, title } }) => ({ id, title, sale }))
+    const list = (lots: readonly string[]): Matches['worded'] =>
+      index.pick(lots).map(({ text: { id, title }, words }) => ({ id, title, sale, words }))
 
     const lot = nameLot(query)
     const matches = isNumberOnly(query)
@@ -119,7 +130,7 @@ export class LotSearch {
     const worded = lots.filter(({ id, words }) => hasWords(words) && id !== numbered?.id)
     return {
       numbered: numbered === undefined ? [] : [{ id: numbered.id, title: numbered.title, sale }],
-      worded: putBestFirst(worded, text, ({ words }) => words).map(({ id }) => ({ id, sale })),
+      worded: worded.map((one) => ({ ...one, sale })),
     }
   }
 

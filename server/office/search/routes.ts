@@ -3,7 +3,7 @@
  * catalogues and invoices from their reader. It also lists the single items. Source: docs/internals/spec.md SEARCH1, SEARCH3.
  */
 
-import { omit, pick, uniq, uniqBy } from 'es-toolkit'
+import { omit, pick, sortBy, uniq, uniqBy } from 'es-toolkit'
 import { isNumberOnly, parseWanted, type Wanted } from '../../../protocol/auctions/search-query.ts'
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
@@ -115,7 +115,7 @@ export function searchHandlers({ catalogues, clusterFor }: Engine) {
 
     async listSingleItems(call) {
       const { cluster, query } = call
-      const { ids, next } = await singles.find({
+      const { matches, next } = await singles.find({
         cluster,
         identity: identityOf(call),
         hasEnded: query.ended !== undefined,
@@ -123,6 +123,7 @@ export function searchHandlers({ catalogues, clusterFor }: Engine) {
         after: query.after,
         itemsMax: depths.deep.itemsMax,
       })
+      const ids = matches.map(({ id }) => id)
       const items = (await readItems(cluster, ids)).toSorted((one, other) => other.opensAt - one.opensAt)
       return jsonAnswer(200, { items, ...(next && { next }) } satisfies SingleItemsBody)
     },
@@ -257,7 +258,7 @@ async function readItems(cluster: Cluster, ids: readonly AuctionId[]): Promise<S
   return views.flatMap((view) => (view === undefined ? [] : wireView(omit(view, ['item', 'allocations']))))
 }
 
-/** Items that have not ended come first. `past` limits the search of the others. */
+/** Whole words come first, and within each rank the items that have not ended. `past` limits the search of the others. */
 async function findSingleItems(
   search: Search,
   singles: SingleItems,
@@ -274,8 +275,9 @@ async function findSingleItems(
       : undefined,
     singles.find({ ...query, ...past, hasEnded: true }),
   ])
+  const matches = sortBy([...(current?.matches ?? []), ...ended.matches], ['rank'])
   return {
-    items: uniq([...(current?.ids ?? []), ...ended.ids]),
+    items: uniq(matches.map(({ id }) => id)),
     isCut: (current?.next ?? ended.next) !== undefined,
     next: ended.next,
   }

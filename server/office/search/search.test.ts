@@ -164,6 +164,27 @@ test('SEARCH1: following `next` gives every matching lot and single item once', 
   }
 })
 
+test('SEARCH1: whole words come first, also from an older sale or behind many ended items', async () => {
+  const terms = { openingBid: 100, durationMs: 3_600_000 }
+  for (const [title, length] of [
+    ['A harp', 1],
+    ['A sharpener', 30],
+  ] as const) {
+    const { id } = await office.send('/sales', { title, draft: true })
+    const lots = Array.from({ length }, (_, at) => ({ lot: String(at + 1), title, ...terms }))
+    await office.send(`/sales/${id}/lots/batch`, { lots })
+    for (const _ of lots) {
+      const item = await office.send('/auctions', { title, ...terms })
+      await office.send(`/auctions/${item.id}/close`, {})
+    }
+  }
+  await office.send('/auctions', { title: 'A harpoon', ...terms })
+
+  const { lots, singleItems = [] } = await office.send<OfficeSearchBody>('/search?q=harp')
+  expect(lots.slice(0, 2)).toMatchObject([{ title: 'A harp' }, { title: 'A sharpener' }])
+  expect(singleItems.slice(0, 2)).toMatchObject([{ title: 'A harp' }, { title: 'A harpoon' }])
+})
+
 test('SEARCH1: if the archive is busy, a search returns its people and offers to go on with lots', async () => {
   const { id } = await office.send('/sales', { title: 'Tables', draft: true })
   await office.send(`/sales/${id}/lots`, { lot: '1', title: 'A maple table', openingBid: 100 })

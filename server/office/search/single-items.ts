@@ -6,7 +6,13 @@
  */
 import { setImmediate } from 'node:timers/promises'
 import { LRUCache } from 'lru-cache'
-import { matchWords, type SearchText, searchTextOf } from '../../../protocol/auctions/search.ts'
+import {
+  matchRanks,
+  matchWords,
+  rankMatch,
+  type SearchText,
+  searchTextOf,
+} from '../../../protocol/auctions/search.ts'
 import type { AuctionId, GroupId, SubjectId } from '../../../protocol/ids.ts'
 import { type Cluster, reads, type SingleItem } from '../../../state-cluster/index.ts'
 import { isStaff, may } from '../../engine/access/policy.ts'
@@ -33,7 +39,7 @@ export interface ItemQuery {
   readonly identity: Identity
   readonly hasEnded: boolean
   readonly q?: string
-  /** Items of each group. */
+  /** Items of each group. Those that match only by parts of words do not count, so that they hide no better match. */
   readonly limit: number
   /** The most items of each group that are examined. */
   readonly itemsMax: number
@@ -41,14 +47,20 @@ export interface ItemQuery {
   readonly after?: string | undefined
 }
 
+interface ItemMatch {
+  readonly id: AuctionId
+  /** One of `matchRanks`. */
+  readonly rank: number
+}
+
 export interface ItemPage {
-  readonly ids: readonly AuctionId[]
+  readonly matches: readonly ItemMatch[]
   /** For each group, the ordinal before which to continue, or 0 at its end. Absent if all groups are at their end. */
   readonly next?: string
 }
 
 interface GroupPage {
-  readonly ids: readonly AuctionId[]
+  readonly matches: readonly ItemMatch[]
   readonly before: number
 }
 
@@ -67,16 +79,18 @@ export class SingleItems {
         this.#findInGroup(query, groupId, cursors && (cursors[at] ?? 0)),
       ),
     )
-    const ids = pages.flatMap((page) => page.ids)
+    const matches = pages.flatMap((page) => page.matches)
     const befores = pages.map(({ before }) => before)
-    return befores.some((before) => before > 0) ? { ids, next: befores.join('.') } : { ids }
+    return befores.some((before) => before > 0) ? { matches, next: befores.join('.') } : { matches }
   }
 
   async #findInGroup(query: ItemQuery, groupId: GroupId, start: number | undefined): Promise<GroupPage> {
     const { cluster, hasEnded, identity, limit, q = '' } = query
     const own = may(identity, 'sale.read') ? {} : { sellerId: subjectOf(identity) }
     const hasWords = matchWords(q)
-    const ids: AuctionId[] = []
+    const rankOf = rankMatch(q)
+    const matches: ItemMatch[] = []
+    let wholeCount = 0
 
     let before = start
     for (let left = query.itemsMax; left > 0 && before !== 0; left -= itemsPerRead) {
@@ -91,14 +105,16 @@ export class SingleItems {
       for (const item of page.items) {
         const entry = await this.#readEntry(cluster, item)
         if (entry === undefined || !isStaff(identity, entry) || !hasWords(entry.words)) continue
-        if (ids.length === limit) return { ids, before: item.ordinal + 1 }
-        ids.push(item.id)
+        if (wholeCount === limit) return { matches, before: item.ordinal + 1 }
+        const rank = rankOf(entry.words)
+        matches.push({ id: item.id, rank })
+        if (rank !== matchRanks.parts) wholeCount += 1
       }
       before = page.next ?? 0
       // Lets bids through, which an in-process read would not do by itself.
       await setImmediate()
     }
-    return { ids, before: before ?? 0 }
+    return { matches, before: before ?? 0 }
   }
 
   async #readEntry(cluster: Cluster, { id, seq }: SingleItem): Promise<Entry | undefined> {

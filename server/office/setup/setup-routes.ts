@@ -60,7 +60,7 @@ export function setupHandlers(context: SetupContext) {
   } satisfies Partial<Handlers>
 }
 
-async function readSetup({ config, readBackupHealth, setup }: SetupContext): Promise<SetupStatus> {
+export async function readSetup({ config, readBackupHealth, setup }: SetupContext): Promise<SetupStatus> {
   const { state = 'unknown' } = (await readBackupHealth?.()) ?? {}
   const office = setup?.describe()
   const { stripeKey } = config

@@ -145,6 +145,6 @@ it('PUSH4 a reopening tells a buyer who never bid only what stays true after the
   await site.operate(`/purchases/${purchases[0]?.id}/correction`, { paddle: 1, reason: 'A slip' })
   await site.drain()
 
-  await site.operate(`/auctions/${lotId}/reopen`, { reason: 'A slip' })
+  await site.operate(`/auctions/${lotId}/reopen`, { reason: 'A slip', override: ['corrected'] })
   expect(await listHeadings(ann)).toEqual(['WON_AUCTION', 'You are not the buyer of this lot'])
 })

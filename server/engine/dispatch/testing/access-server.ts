@@ -26,11 +26,12 @@ const callerRoles = {
   rival: 'bidder',
   consignor: 'bidder',
   outsider: 'bidder',
-  /** These four have that job in the sale. */
+  /** These five have that job in the sale. */
   manager: 'seller',
   clerk: 'seller',
   cashier: 'seller',
   door: 'seller',
+  cataloguer: 'seller',
   otherManager: 'seller',
   bookkeeper: 'bookkeeper',
 } as const

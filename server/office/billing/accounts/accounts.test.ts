@@ -329,6 +329,8 @@ test('totals agree with the invoices, and the workbook lists winners and donors'
     null,
     invoices[0].number,
     'paid',
+    0,
+    1_361.94,
   ])
   expect(donors?.data.slice(1).map((row) => [row[0], row[2], row[6]])).toEqual([
     // Sold for 80, less the hammer price's share of Bob's discount and allowance.

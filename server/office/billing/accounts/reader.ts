@@ -17,6 +17,7 @@ import {
   ClusterError,
   type ExportCursor,
   type PaddleView,
+  type PledgeView,
   type PurchaseView,
   reads,
   type StaffTerms,
@@ -136,15 +137,19 @@ export class AccountsReader {
     return lots
   }
 
-  /** The purchases that are on an invoice, by id. */
-  async readInvoiced(bookId: string): Promise<Map<string, PurchaseView>> {
-    const invoiced = new Map<string, PurchaseView>()
-    const pages = iteratePages((after: number = 0) =>
+  /** The purchases and pledges of a book, by id. */
+  async readLines(bookId: string): Promise<Map<string, PurchaseView | PledgeView>> {
+    const lines = new Map<string, PurchaseView | PledgeView>()
+    const purchasePages = iteratePages((after: number = 0) =>
       this.step((limit) => this.#cluster.read(reads.bookPurchases, { bookId, after, limit })),
     )
-    for await (const page of pages)
-      for (const one of page.purchases) if (one.invoiceId !== undefined) invoiced.set(one.id, one)
-    return invoiced
+    for await (const page of purchasePages) for (const one of page.purchases) lines.set(one.id, one)
+
+    const pledgePages = iteratePages((after: number = 0) =>
+      this.step(() => this.#cluster.read(reads.pledges, { bookId, after })),
+    )
+    for await (const page of pledgePages) for (const one of page.pledges) lines.set(one.id, one)
+    return lines
   }
 
   async readPaddles(saleId: SaleId): Promise<PaddleView[]> {

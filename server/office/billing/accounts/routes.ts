@@ -11,7 +11,7 @@ import {
   formatLocalDate,
   parseCalendarPeriod,
 } from '../../../../protocol/values/calendar.ts'
-import { type BillingBookView, reads } from '../../../../state-cluster/index.ts'
+import { type BillingBookView, type Cluster, reads } from '../../../../state-cluster/index.ts'
 import { may, seesAllPayers } from '../../../engine/access/policy.ts'
 import { dependOnDate } from '../../../engine/dependencies.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
@@ -31,7 +31,8 @@ import type { Bookkeeper, Entry } from './entries.ts'
 import { accountsWriters, findHolder } from './formats.ts'
 import { AccountsReader, TooLargeError } from './reader.ts'
 import { findQuarterStart, readTaxReport, writeTaxReport } from './tax-report.ts'
-import { computeTotals, layOutWorkbook, type Person, type SaleRecords } from './totals.ts'
+import { computeTotals, type SaleRecords } from './totals.ts'
+import { layOutWorkbook, type Person } from './workbook.ts'
 
 /** Accounts exports and totals that one server works on at a time (`overloaded`). Each holds its entries in memory. */
 const accountsExportsMax = 8
@@ -125,18 +126,15 @@ export function accountsHandlers(context: Context): Pick<Handlers, keyof typeof 
     showSaleTotals: (call, _body, book) =>
       withAccounts(
         book,
-        async (reader) => {
-          const totals = computeTotals(await readRecords(reader, book))
-          return jsonAnswer(200, { ...totals, unsettled: await readUnsettled(call.cluster, book.id) })
-        },
+        async (reader) => jsonAnswer(200, computeTotals(await readRecords(call.cluster, reader, book))),
         call.cluster,
       ),
 
     exportSaleWorkbook: (call, _, book) =>
       withAccounts(book, async (reader) => {
-        const records = await readRecords(reader, book)
+        const records = await readRecords(cluster, reader, book)
         const people = await readSalePeople(context, call, reader, book, records.keeper)
-        const sheets = layOutWorkbook(records, people, await reader.readInvoiced(book.id))
+        const sheets = layOutWorkbook({ ...records, people, lines: await reader.readLines(book.id) })
         const isSaleroom = (await readIssuer(cluster)).kind === 'saleroom'
         const shown = sheets.filter(({ name }) => !(isSaleroom && name === 'Donors'))
         const workbook = await reader.collect(packWorkbookInSteps(shown))
@@ -180,8 +178,17 @@ const listPeople = (entries: readonly Entry[]): SubjectId[] => [
   ),
 ]
 
-async function readRecords(reader: AccountsReader, book: BillingBookView): Promise<SaleRecords> {
-  return { book, ...(await reader.readBook(book.id)), lots: await reader.readLots(book.id as SaleId) }
+async function readRecords(
+  cluster: Cluster,
+  reader: AccountsReader,
+  book: BillingBookView,
+): Promise<SaleRecords> {
+  return {
+    book,
+    ...(await reader.readBook(book.id)),
+    lots: await reader.readLots(book.id as SaleId),
+    unsettled: await readUnsettled(cluster, book.id),
+  }
 }
 
 async function readNames(

@@ -32,6 +32,7 @@ import {
   sumAmounts,
   sumBalance,
 } from './positions.ts'
+import { readUninvoicedItems } from './uninvoiced-items.ts'
 
 /** The desk of one sale must not wait for the group of another. */
 const warningTimeoutMs = 2_000
@@ -88,6 +89,7 @@ export async function readDebtors(call: Call, nowMs: number): Promise<DebtorsBod
       .filter(({ owes }) => !owes)
       .map(({ customer, part }) => ({ ...customer, ...sumBalance(part) })),
     ...(deposits.length > 0 && { deposits: await describeDeposits(call, deposits) }),
+    ...(await readUninvoicedItems(call)),
   }
 }
 

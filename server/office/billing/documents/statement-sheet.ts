@@ -13,6 +13,7 @@ export function composeStatement(paper: Stationery, statement: StatementBody): S
       commission,
       isMarginScheme,
       isPaid,
+      isPending,
       lot = '',
       outcome,
       payment = isPaid ? 'paid' : 'unpaid',
@@ -21,6 +22,7 @@ export function composeStatement(paper: Stationery, statement: StatementBody): S
       status,
       title,
     }): Row => {
+      if (isPending) return { cells: [lot, title, words.stillForSale] }
       if (status === 'unsold')
         return { cells: [lot, title, outcome ? words.outcomes[outcome] : words.unsold] }
       const amounts = [price, commission, price - commission].map(formatAmount)

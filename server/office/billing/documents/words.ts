@@ -165,6 +165,7 @@ const english = {
   toCollect: 'To collect',
   nothingSold: 'No lot has been sold.',
   unsold: 'Unsold',
+  stillForSale: 'Still for sale',
   outcomes: { withdrawn: 'Withdrawn', returned: 'Returned to you', carried: 'In a later sale' },
   buyerStates: {
     unpaid: 'The buyer has not paid in full',
@@ -398,6 +399,7 @@ const spanish: Words = {
   toCollect: 'Por recoger',
   nothingSold: 'No se ha vendido ningún lote.',
   unsold: 'No vendido',
+  stillForSale: 'Aún en venta',
   outcomes: { withdrawn: 'Retirado', returned: 'Devuelto', carried: 'En otra venta' },
   buyerStates: {
     unpaid: 'El comprador aún no ha pagado todo',

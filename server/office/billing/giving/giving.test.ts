@@ -115,7 +115,7 @@ test('pledges reach the progress, the invoice, the receipt, the pick-up list, th
     ['Ann Archer', 'Donation', 25],
     ['Bob Baker', 'New roof', 100],
   ])
-  expect(items?.data[1]).toEqual(['Dinner', 2, 2, 'Bob Baker', null, 100, 10, 110])
+  expect(items?.data[1]).toEqual(['Dinner', 2, 2, 'Bob Baker', null, 100, 10, 110, 100, 'not invoiced'])
   await must(`${sale}/donations/${own.id}`, undefined, ann.token, 'DELETE')
 
   const { invoices } = await must(`${sale}/invoices`, {})

@@ -32,7 +32,7 @@ export async function readPledges(
 
 /** A pledge as its giver sees it. */
 export function toPledgeBody(
-  { by, disclosure: _, offeringId, ...pledge }: PledgeView,
+  { by, disclosure: _, offeringId, payment: _payment, raised: _raised, ...pledge }: PledgeView,
   currency: string,
 ): PledgeBody {
   const offering = pledge.kind === 'item' ? 'itemId' : 'appealId'

@@ -186,7 +186,7 @@ function groupByDonor(donated: readonly DonatedLot[]): DonatedLot[][] {
 function describeDonors(donated: readonly DonatedLot[], purchases: readonly PurchaseView[]): Addressee[] {
   const live = purchases
     .filter(({ voided }) => voided === undefined)
-    .map(({ auctionId, netPrice, price }) => ({ auctionId, price: netPrice ?? price }))
+    .map(({ auctionId, price, raised }) => ({ auctionId, price: raised ?? price }))
   const sold = groupBy(live, ({ auctionId }): string => auctionId)
   return groupByDonor(donated).map((lots): Addressee => {
     const { id, name } = lots[0] as DonatedLot

@@ -12,8 +12,12 @@ import type { HttpQueryOf } from '../../../../protocol/http/http-queries.ts'
 import type { RequestId, SubjectId } from '../../../../protocol/ids.ts'
 import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
 import type { BlocksBody } from '../../../../protocol/sales/sale-answers.ts'
+import { decodeUserId } from '../../../../protocol/user-ids.ts'
+import { readDescription } from '../../../../protocol/values/person-description.ts'
 import { type Cluster, type Rejected, reads } from '../../../../state-cluster/index.ts'
+import { firstGroup } from '../../../engine/access/revoked.ts'
 import { subjectOf } from '../../../engine/auth/caller.ts'
+import { nobodyMatches } from '../../../engine/dispatch/named-people.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
 import { identityOf, invalid, propose, requestOf } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
@@ -43,7 +47,12 @@ async function blockBidder(
 ): Promise<HttpAnswer> {
   if (blocked && findRehearsalOf(bidderId) !== undefined)
     return invalid('bidderId is a guest of a practice sale: block their paddle there instead')
-  if (dryRun) return jsonAnswer(200, { bidderId, blocked, preview: await previewBlock(call, bidderId) })
+  const matched = call.target?.matched
+  const answer = { bidderId, ...(matched && { matched }), blocked }
+  if (dryRun) return jsonAnswer(200, { ...answer, preview: await previewBlock(call, bidderId) })
+
+  const liftsNothing = !blocked && matched === undefined
+  if (liftsNothing && readDescription(decodeUserId(bidderId)) !== undefined) return nobodyMatches()
 
   const subject = subjectOf(identityOf(call))
   const reply = await propose(cluster, cluster.groups[0] ?? 0, {
@@ -52,14 +61,14 @@ async function blockBidder(
     ...requestOf(call),
     bidderId,
     isBlocked: blocked,
-    isAct: true,
+    isAct: !liftsNothing,
     ...(reason !== undefined && { reason }),
   })
   if (!reply.ok) return rejectionAnswer(reply)
   const refusal =
     (await followFirst(cluster, subject, bidderId)) ??
     (blocked ? undefined : await unblockMergedIds(cluster, subject, bidderId))
-  return refusal ?? jsonAnswer(200, { bidderId, blocked })
+  return refusal ?? jsonAnswer(200, answer)
 }
 
 /** Release 0.6.0 could store a block under an id that was merged away. */
@@ -131,11 +140,18 @@ async function listBlocked(
   const last = page.blocked.length === limit ? page.blocked.at(-1) : undefined
   const ids = page.blocked.map(({ bidderId }) => bidderId)
   const people = new Map((await readPeople(cluster, ids)).map((person) => [person.id, person]))
+  const unnamed = ids.filter((id) => !people.has(id))
+  const areErased = await Promise.all(
+    unnamed.map((buyerId) => cluster.read(reads.isErased, { groupId: firstGroup(cluster), buyerId })),
+  )
+  const withoutRecord = new Set(unnamed.filter((_, at) => !areErased[at]))
+
   const answer: BlocksBody = {
     blocked: page.blocked.map(({ sinceMs: since, ...block }) => ({
       ...block,
       ...pickContact(people.get(block.bidderId)),
       since,
+      ...(withoutRecord.has(block.bidderId) && { hasNoRecord: true }),
     })),
     ...(last !== undefined && { next: last.bidderId }),
   }

@@ -7,6 +7,7 @@
  */
 
 import type { CancelTimer, Clock } from '../../../../lib/runtime/clock.ts'
+import type { BuyerProfileBody } from '../../../../protocol/http/page-answers.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
 import {
@@ -16,6 +17,7 @@ import {
   type Reply,
   reads,
 } from '../../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../../engine/access/features.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import type { Call } from '../../../engine/http/route.ts'
 import { endLinks } from '../../billing/paddle-links.ts'
@@ -56,6 +58,24 @@ async function eraseTraces(context: ErasureContext, call: Call, person: PersonVi
     for (const groupId of cluster.groups.toReversed())
       await cluster.propose(groupId, { type: 'discard_guests', saleId, guestId: id })
   }
+}
+
+/** Says what an erasure would leave of a person. Rejects with `ClusterError`. */
+export async function previewErasure(
+  sources: DebtSources,
+  person: ResolvedPerson,
+): Promise<NonNullable<BuyerProfileBody['erasure']>> {
+  const { cluster } = sources
+  const preview = { hasUnpaid: hasUnpaid(await findDebts(sources, person)) }
+  if (!(await isFeatureOn(cluster, 'named_acts'))) return preview
+
+  const times = await Promise.all(
+    cluster.groups.map((groupId) =>
+      cluster.read(reads.recipientKeptUntil, { groupId, personIds: person.ids }),
+    ),
+  )
+  const invoicesUntil = Math.max(...times)
+  return invoicesUntil === 0 ? preview : { ...preview, invoicesUntil }
 }
 
 /** Rejects with `ClusterError`. */

@@ -15,15 +15,17 @@ import type { Call, Handlers } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { listNewPhone } from '../../directory/account-use.ts'
 import type { AccountWarnings } from '../../directory/account-warnings.ts'
+import type { DebtSources } from '../../directory/debts.ts'
 import { planConsent, saveConsent } from '../../texts/consent.ts'
 import type { Texts } from '../../texts/texts.ts'
 import { findRelation, refuseProfile } from '../policy.ts'
 import { refuseRecordChange } from '../record-policy.ts'
 import type { EmailSignIn } from '../sign-in/email-sign-in.ts'
 import { describeContact, guardByToken, refuseMissingContact } from './buyer-contact.ts'
+import { previewErasure } from './erasure.ts'
 import { readMatches, setInterestNotices } from './interests.ts'
 
-interface ProfileContext {
+interface ProfileContext extends Pick<DebtSources, 'orderDesk'> {
   readonly cluster: Cluster
   readonly emailSignIn: EmailSignIn
   readonly texts: Texts
@@ -37,7 +39,14 @@ type Details = Omit<Changes, 'interestNotices' | 'texts' | 'vouch'>
 
 export function profileHandlers(context: ProfileContext) {
   return {
-    showBuyer: (call) => showBuyer(call, call.query.matches === 'true'),
+    async showBuyer(call, _, person) {
+      const { cluster, query } = call
+      const wantsErasure = query.erasure === 'true' && findRelation(call) !== 'seller'
+      const erasure = wantsErasure
+        ? await previewErasure({ cluster, orderDesk: context.orderDesk }, person)
+        : undefined
+      return showBuyer(call, query.matches === 'true', erasure)
+    },
     changeBuyer: (call, changes) => changeBuyer(context, call, changes),
   } satisfies Partial<Handlers>
 }
@@ -47,7 +56,11 @@ const idOf = (call: Call): SubjectId => call.params['id'] as SubjectId
 export const noSuchBuyer = (): HttpAnswer =>
   problemAnswer('not_found', { detail: 'there is no such buyer: register it first' })
 
-async function showBuyer(call: Call, withMatches = false): Promise<HttpAnswer> {
+async function showBuyer(
+  call: Call,
+  withMatches = false,
+  erasure?: BuyerProfileBody['erasure'],
+): Promise<HttpAnswer> {
   const buyerId = idOf(call)
   const buyer = isId(buyerId) ? await call.cluster.read(reads.buyer, { buyerId }) : undefined
   if (buyer === undefined) return noSuchBuyer()
@@ -67,6 +80,7 @@ async function showBuyer(call: Call, withMatches = false): Promise<HttpAnswer> {
     ...own,
     ...contact,
     ...matches,
+    ...(erasure && { erasure }),
   } satisfies BuyerProfileBody)
 }
 

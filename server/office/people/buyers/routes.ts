@@ -160,7 +160,7 @@ async function registerBuyer(
   return jsonAnswer(201, answer)
 }
 
-/** Erases a buyer's personal data. Bids and tokens stay, but new bids are refused. The response is the same if there is no such buyer. */
+/** Erases a buyer's personal data. Bids and tokens stay, but new bids are refused. `Location` names the person, unless nobody matched. */
 async function removeBuyer(context: BuyerContext, call: Call, person: ResolvedPerson): Promise<HttpAnswer> {
   const { notifications } = context
   if (isId(person.id)) {
@@ -168,7 +168,9 @@ async function removeBuyer(context: BuyerContext, call: Call, person: ResolvedPe
     if (!reply.ok) return problemAnswer(reply.code)
     await notifications?.eraseRemoved?.()
   }
-  return { status: 204, headers: {}, body: '' }
+  const isUnmatched = call.target !== undefined && call.target.matched === undefined
+  const headers = isUnmatched ? {} : { Location: `/buyers/${encodeURIComponent(person.id)}` }
+  return { status: 204, headers, body: '' }
 }
 
 /**

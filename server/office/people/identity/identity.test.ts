@@ -261,7 +261,11 @@ test('PERSON4 a block of an id that was merged away applies to the person immedi
 
   for (const blocked of [true, false]) {
     const body = { bidderId: duplicate.id, blocked }
-    expect(await venue.operate('/blocks', body)).toEqual({ bidderId: kept.id, blocked })
+    expect(await venue.operate('/blocks', body)).toMatchObject({
+      bidderId: kept.id,
+      matched: { id: kept.id },
+      blocked,
+    })
     expect((await venue.operate(`/people?saleId=${sale.id}`))['people']).toMatchObject([{ blocked }])
   }
 })

@@ -11,7 +11,7 @@ import { actorOf, invalid, senderOf } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { readStaffNames } from '../../directory/staff-names.ts'
-import { findMember, type StaffAccessContext } from './staff-access.ts'
+import { findMember, readColleagues, type StaffAccessContext, takesJobs } from './staff-access.ts'
 
 const details = {
   terms_invalid: 'the seller of a sale has every job in it',
@@ -21,10 +21,14 @@ const details = {
 export const saleStaffHandlers = (context: StaffAccessContext) =>
   ({
     listSaleStaff: (call, _, sale) => listSaleStaff(call, sale),
-    async setSaleStaff(call, { jobs }, { id: saleId }) {
+    async setSaleStaff(call, { dryRun, jobs }, before) {
       const { cluster, params } = call
       const staffId = params['subject'] as SubjectId
-      if (!isId(staffId)) return invalid('the path must end with the id of a member of staff')
+      if (!isId(staffId))
+        return invalid('the path must end with the id or the e-mail address of a member of staff')
+      if (dryRun) return listSaleStaff(call, before)
+
+      const saleId = before.id
       const groupId = cluster.groupOf(saleId as string as AuctionId)
       const reply = await cluster.propose(groupId, {
         type: 'set_sale_staff',
@@ -59,21 +63,19 @@ async function limitToJobs(
   return refusal
 }
 
-async function listSaleStaff({ cluster, identity }: Call, sale: SaleView): Promise<HttpAnswer> {
+async function listSaleStaff(call: Call, sale: SaleView): Promise<HttpAnswer> {
+  const { cluster, identity, target } = call
   const { auctioneers, staff: withJobs = [] } = sale.terms
-  const [names, invited] = await Promise.all([readStaffNames(cluster), cluster.read(reads.invitedStaff, {})])
+  const [names, colleagues] = await Promise.all([readStaffNames(cluster), readColleagues(call)])
   const ids = new Set([...auctioneers, ...withJobs.map(({ id }) => id)])
   const staff = [...ids].map((id) => {
     const name = names.get(id)
     const jobs = withJobs.find((member) => member.id === id)?.jobs ?? []
     return { id, ...(name !== undefined && { name }), jobs, isAuctioneer: auctioneers.includes(id) }
   })
-  // A marketplace's independent sellers must not learn who works for the operator.
-  const isColleague = may(identity, 'staff.manage') || invited.some(({ id }) => actsAs(identity, id))
-  const available = (isColleague && may(identity, 'sale.staff', sale) ? invited : [])
-    .filter(
-      ({ id, role }) => (role === 'seller' || role === 'volunteer') && id !== sale.sellerId && !ids.has(id),
-    )
+  const available = (may(identity, 'sale.staff', sale) ? colleagues : [])
+    .filter((member) => takesJobs(member) && member.id !== sale.sellerId && !ids.has(member.id))
     .map(({ id, name }) => ({ id, name }))
-  return jsonAnswer(200, { staff, available } satisfies SaleStaffBody)
+  const matched = target?.matched
+  return jsonAnswer(200, { staff, available, ...(matched && { matched }) } satisfies SaleStaffBody)
 }

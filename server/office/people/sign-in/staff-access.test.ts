@@ -231,3 +231,12 @@ test.each([
     expect(await tryCode(code)).toBe(401)
   },
 )
+
+test('NAMED2 removing a clerk who was never invited is refused, because their token would still work', async () => {
+  await must(operator, 'POST /tokens', { subject: 'shop:clara', roles: ['seller'] })
+  await must(operator, `PUT /sales/${sale}/staff/shop:clara`, { jobs: ['door'] })
+
+  const { status, text } = await send(operator, 'DELETE /staff/shop:clara')
+  expect(status).toBe(404)
+  expect(text).toContain('POST /tokens/revoke')
+})

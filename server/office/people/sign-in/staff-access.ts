@@ -11,8 +11,9 @@ import { orderedNameKey } from '../../../../protocol/office/same-guest.ts'
 import type { StaffSetUpBody } from '../../../../protocol/office/sign-in.ts'
 import { type Cluster, type PersonView, reads, type StreamEvent } from '../../../../state-cluster/index.ts'
 import { endSessions, tooManyRevoked } from '../../../engine/access/end-sessions.ts'
-import { isStaff } from '../../../engine/access/policy.ts'
+import { isStaff, may } from '../../../engine/access/policy.ts'
 import { firstGroup, invitedPrefix } from '../../../engine/access/revoked.ts'
+import { actsAs } from '../../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
 import { senderOf } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
@@ -35,11 +36,25 @@ const done: HttpAnswer = { status: 204, headers: {}, body: '' }
 
 export const readStaff = ({ cluster }: Pick<Call, 'cluster'>) => cluster.read(reads.invitedStaff, {})
 
+/** The staff whom the caller may see. A marketplace's independent sellers must not learn who works for the operator. */
+export async function readColleagues(call: Call): Promise<readonly Member[]> {
+  const staff = await readStaff(call)
+  if (may(call.identity, 'staff.manage')) return staff
+  return staff.some(({ id }) => actsAs(call.identity, id)) ? staff.filter(takesJobs) : []
+}
+
+export const takesJobs = ({ role }: Member): boolean => role === 'seller' || role === 'volunteer'
+
 export const findMember = async (call: Call, id = call.params['id']): Promise<Member | undefined> =>
   (await readStaff(call)).find((member) => member.id === id)
 
 export const noSuchMember = (): HttpAnswer =>
   problemAnswer('not_found', { detail: 'there is no such member of staff' })
+
+const neverInvited = (): HttpAnswer =>
+  problemAnswer('not_found', {
+    detail: "only invited staff can be removed: end anybody else's access with POST /tokens/revoke",
+  })
 
 export function staffAccessHandlers({ revoked }: StaffAccessContext) {
   /** Responds once this server refuses the tokens. */
@@ -69,6 +84,9 @@ export function staffAccessHandlers({ revoked }: StaffAccessContext) {
       return member === undefined ? noSuchMember() : jsonAnswer(200, await describeSetUp(call, member))
     },
     async removeStaff(call) {
+      // Somebody who was never invited may have jobs and a token, and a success would leave both in force.
+      if (!call.params['id']?.startsWith(invitedPrefix)) return neverInvited()
+
       const member = await findMember(call)
       return respond(member && (await remove(call, member)))
     },

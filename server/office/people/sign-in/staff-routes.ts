@@ -4,6 +4,7 @@ import type { Mailer } from '../../../../lib/mail/mailer.ts'
 import type { Logger } from '../../../../lib/runtime/logger.ts'
 import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
+import { orderedNameKey } from '../../../../protocol/office/same-guest.ts'
 import type { StaffInvitedBody, StaffListBody, StaffRole } from '../../../../protocol/office/sign-in.ts'
 import { reads } from '../../../../state-cluster/index.ts'
 import { firstGroup, invitedPrefix } from '../../../engine/access/revoked.ts'
@@ -72,7 +73,20 @@ async function inviteStaff(
   const { cluster } = context
   const member = { ...body, role: body.role ?? 'volunteer' }
   const by = senderOf(call, undefined)
-  const id = (invitedPrefix + buyerIdOf(by.subject, call.requestId, JSON.stringify(member))) as SubjectId
+
+  // An address signs only one member in. Two volunteers without an address may well have the same name.
+  const sharing = (await readStaff(call)).filter(({ email }) => email !== undefined && email === member.email)
+  const known = sharing.find(
+    ({ name, role }) => role === member.role && orderedNameKey(name) === orderedNameKey(member.name),
+  )
+  if (known === undefined && sharing[0] !== undefined)
+    return problemAnswer('likely_duplicate', {
+      detail: `${sharing[0].name} is already on the staff with this address, as ${sharing[0].role}. To change a name or a role, remove them first. For somebody else, give another address or none`,
+    })
+
+  const id =
+    known?.id ??
+    ((invitedPrefix + buyerIdOf(by.subject, call.requestId, JSON.stringify(member))) as SubjectId)
   const reply = await cluster.propose(firstGroup(cluster), {
     type: 'add_staff',
     id,

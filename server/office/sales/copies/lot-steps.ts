@@ -20,6 +20,7 @@ import {
   type StaffTerms,
   termsOfSection,
 } from '../../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../../engine/access/features.ts'
 import { copyLotTerms } from './copied-terms.ts'
 
 export interface StepContext {
@@ -187,30 +188,34 @@ export async function carrySomeLots<Work extends Carrying>(
       )
     }),
   )
-  const outcomes = chosen.map(async ({ id, lot, private: fields, terms, way }, at): Promise<Outcome> => {
-    if (refusals[at] !== undefined) return { lot, refusal: refusals[at] }
-    const carried = work.keepsGroups ? terms : omit(terms, ['closingGroup'])
-    const holdReason = way === 'move' ? left.get(lot)?.holdReason : undefined
-    const reply = await proposeStep(cluster, to, {
-      type: 'receive_lot',
-      saleId: to,
-      sender,
-      moveId,
-      from: id,
-      serverId,
-      private: fields,
-      terms: copyLotTerms(
-        isPractice(to) ? omit(carried, ['reserve', 'hidesReserve']) : carried,
-        source.terms,
-        (target ?? source).terms,
-        changes,
-      ),
-      ...(changes.firstLot !== undefined && { firstLot: changes.firstLot }),
-      ...(holdReason !== undefined && { holdReason }),
-    })
-    if (!reply.ok && way === 'move') await restore(cluster, work, lot, { moveId, to })
-    return { lot, refusal: readRefusal(reply) }
-  })
+  const keepsConsignors = await isFeatureOn(cluster, 'kept_results')
+  const outcomes = chosen.map(
+    async ({ consignor, id, lot, private: fields, terms, way }, at): Promise<Outcome> => {
+      if (refusals[at] !== undefined) return { lot, refusal: refusals[at] }
+      const carried = work.keepsGroups ? terms : omit(terms, ['closingGroup'])
+      const holdReason = way === 'move' ? left.get(lot)?.holdReason : undefined
+      const reply = await proposeStep(cluster, to, {
+        type: 'receive_lot',
+        saleId: to,
+        sender,
+        moveId,
+        from: id,
+        serverId,
+        private: fields,
+        terms: copyLotTerms(
+          isPractice(to) ? omit(carried, ['reserve', 'hidesReserve']) : carried,
+          source.terms,
+          (target ?? source).terms,
+          changes,
+        ),
+        ...(changes.firstLot !== undefined && { firstLot: changes.firstLot }),
+        ...(holdReason !== undefined && { holdReason }),
+        ...(keepsConsignors && consignor && { consignorId: consignor.id }),
+      })
+      if (!reply.ok && way === 'move') await restore(cluster, work, lot, { moveId, to })
+      return { lot, refusal: readRefusal(reply) }
+    },
+  )
   const unknown = listOnPage(typeof work.lots === 'string' ? [] : work.lots, work.after, next)
     .filter((lot) => !chosen.some((one) => one.lot === lot))
     .map((lot) => ({ lot, refusal: 'the sale has no such lot' }))

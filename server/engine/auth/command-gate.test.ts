@@ -5,7 +5,7 @@ import type { CatchUp } from '../../../state-cluster/engine.ts'
 import { MemoryCluster } from '../../testing/memory-cluster.ts'
 import { TestHouse } from '../../testing/test-server.ts'
 import { firstGroup } from '../access/revoked.ts'
-import { CommandHold } from './command-hold.ts'
+import { CommandGate } from './command-gate.ts'
 
 /** A server whose reads and barriers hang while it is away, as they do when its connections are silently lost. */
 async function openRemoteHouse() {
@@ -73,20 +73,20 @@ test('AUTH21 held commands outlast a failed barrier in their order, and are refu
   const passes = [false, true, false]
   let nowMs = 0
   let isCutOff = false
-  const hold = new CommandHold({
+  const gate = new CommandGate({
     cluster: { groups: [], confirmReads: async () => passes.shift() === true },
     clock: { ...systemClock, setTimer: systemClock.setTimer.bind(systemClock), monotonicMs: () => nowMs },
     isCutOff: () => isCutOff,
   })
 
   const order: string[] = []
-  hold.add(() => order.push('bid'))
-  hold.add(() => order.push('heartbeat'))
-  expect(await hold.wait()).toBe(true)
-  expect([order, hold.isOn]).toEqual([['bid', 'heartbeat'], false])
+  gate.add(() => order.push('bid'))
+  gate.add(() => order.push('heartbeat'))
+  expect(await gate.wait()).toBe(true)
+  expect([order, gate.isOn]).toEqual([['bid', 'heartbeat'], false])
 
   nowMs = 1_001
   isCutOff = true
-  expect(hold.isOn).toBe(true)
-  expect(await hold.wait()).toBe(false)
+  expect(gate.isOn).toBe(true)
+  expect(await gate.wait()).toBe(false)
 })

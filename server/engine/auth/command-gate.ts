@@ -1,14 +1,14 @@
 /**
- * Holds clients' commands while this server may have missed a revocation, such as after it was cut off or paused.
+ * Pauses clients' commands while this server may have missed a revocation, such as after it was cut off or paused.
  *
- * A read barrier brings the revocations up to date. The held commands then go on in their order, and each has its token checked
- * again. Owner heartbeats wait in the same queue, so the lots stay open for the held bids.
+ * A read barrier brings the revocations up to date. The waiting commands then go on in their order, and each has its token checked
+ * again. Owner heartbeats wait in the same queue, so the lots stay open for the waiting bids.
  * Source: docs/internals/spec.md AUTH21.
  */
 import { type Clock, sleep } from '../../../lib/runtime/clock.ts'
 import type { Cluster } from '../../../state-cluster/engine.ts'
 
-export interface CommandHoldOptions {
+export interface CommandGateOptions {
   readonly cluster: Pick<Cluster, 'confirmReads' | 'groups'>
   readonly clock: Clock
   /** A server that is cut off refuses commands instead, so that its clients try another. */
@@ -25,13 +25,13 @@ type Resume = (isCurrent: boolean) => void
 const currentMs = 1_000
 const retryMs = 50
 
-export class CommandHold {
-  readonly #options: CommandHoldOptions
+export class CommandGate {
+  readonly #options: CommandGateOptions
   /** When the last successful barrier began, on the monotonic clock. */
   #confirmedMs = Number.NEGATIVE_INFINITY
-  #held: Resume[] = []
+  #waiting: Resume[] = []
 
-  constructor(options: CommandHoldOptions) {
+  constructor(options: CommandGateOptions) {
     this.#options = options
   }
 
@@ -39,7 +39,7 @@ export class CommandHold {
   get isOn(): boolean {
     const { clock, cluster } = this.#options
     if (cluster.confirmReads === undefined) return false
-    return this.#held.length > 0 || clock.monotonicMs() - this.#confirmedMs > currentMs
+    return this.#waiting.length > 0 || clock.monotonicMs() - this.#confirmedMs > currentMs
   }
 
   /** Call when a read barrier that began at this monotonic time has been passed. */
@@ -49,8 +49,8 @@ export class CommandHold {
 
   /** Calls `resume` after those of all earlier commands. Use it only while `isOn`. */
   add(resume: Resume): void {
-    this.#held.push(resume)
-    if (this.#held.length === 1) void this.#release()
+    this.#waiting.push(resume)
+    if (this.#waiting.length === 1) void this.#release()
   }
 
   /** Like `add`, for a caller that awaits. */
@@ -66,9 +66,9 @@ export class CommandHold {
       isCurrent = await this.#passBarrier()
     }
 
-    const held = this.#held
-    this.#held = []
-    for (const resume of held) resume(isCurrent)
+    const waiting = this.#waiting
+    this.#waiting = []
+    for (const resume of waiting) resume(isCurrent)
   }
 
   /** Revocations are stored in the first group. */

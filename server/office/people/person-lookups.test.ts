@@ -1,0 +1,213 @@
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import type { SubjectId } from '../../../protocol/ids.ts'
+import { TestHouse } from '../../testing/test-server.ts'
+
+let house: TestHouse
+let operator: string
+beforeAll(async () => {
+  house = await TestHouse.open()
+  operator = house.operatorToken
+})
+afterAll(() => house.close())
+
+const register = (name: string, contact: object) =>
+  house.call(operator, 'registerBuyer', { body: { name, ...contact } })
+const ask = (method: string, path: string, body?: object, token = operator) =>
+  house.ask(path, { method, token, ...(body && { body }) })
+const readLedger = async (): Promise<string> => (await ask('GET', '/streams/house?after=0&limit=100')).text
+const isSignedIn = async (token: string): Promise<boolean> =>
+  (await ask('GET', '/sales', undefined, token)).status === 200
+
+async function invite(name: string, email: string) {
+  const { code, id } = await house.call(operator, 'inviteStaff', { body: { name, email } })
+  const { body } = await house.ask('/sign-in/redeem', { body: { code } })
+  return { id, token: String(body['token']) }
+}
+
+test('NAMED1 an address revokes its member of staff, after a dry run that changes nothing', async () => {
+  const carla = await invite('Carla', 'carla+till@example.org')
+  const matched = { id: carla.id, name: 'Carla' }
+  const subject = 'Carla+Till@example.org'
+
+  const trial = await house.call(operator, 'revokeTokens', { body: { subject, dryRun: true } })
+  expect(trial).toEqual({ subject: carla.id, matched, revoked: false })
+  expect(await isSignedIn(carla.token)).toBe(true)
+
+  expect(await house.call(operator, 'revokeTokens', { body: { subject } })).toMatchObject({
+    matched,
+    revoked: true,
+  })
+  expect(await isSignedIn(carla.token)).toBe(false)
+  expect(await readLedger()).not.toMatch(/till@example/i)
+})
+
+test.each([
+  ['an address', 'Ada Byron', { email: 'ada@example.org' }, 'ada@example.org'],
+  ['a phone number', 'Bea Ortiz', { phone: '+1 415 555 0199' }, '+14155550199'],
+  ['a full name', 'José García', {}, 'jose garcia'],
+])('NAMED1 %s blocks, unblocks, exports and erases its buyer', async (_, name, contact, typed) => {
+  const { id } = await register(name, contact)
+  const path = `/buyers/${encodeURIComponent(typed)}`
+  const listBlocked = async () =>
+    (await house.call(operator, 'listBlocked')).blocked.map((one) => one.bidderId)
+
+  expect((await ask('POST', '/blocks', { bidderId: typed })).body).toMatchObject({ matched: { id, name } })
+  expect(await listBlocked()).toContain(id)
+  await ask('POST', '/blocks', { bidderId: typed, blocked: false })
+  expect(await listBlocked()).not.toContain(id)
+
+  expect((await ask('GET', `${path}/export`)).body).toMatchObject({ id, name })
+  expect((await ask('DELETE', path)).headers.get('location')).toBe(`/buyers/${id}`)
+  expect((await ask('GET', `/buyers/${id}`)).status).toBe(404)
+  expect(await readLedger()).not.toContain(typed)
+})
+
+test('NAMED1 an erased person who still owes money is exported, blocked and revoked by their address', async () => {
+  const email = 'ivy@example.org'
+  const { id, token } = await register('Ivy Dunn', { email })
+  const sale = await house.call(operator, 'createSale', { body: { title: 'Rugs' } })
+  const auctionId = `${sale.id}:1`
+  await ask('POST', `/sales/${sale.id}/lots`, {
+    lot: '1',
+    title: 'A rug',
+    openingBid: 100,
+    durationMs: 60_000,
+  })
+  await ask('POST', `/sales/${sale.id}/paddle`, {}, token)
+  await ask('POST', '/bids', { auctionId, amount: 100 }, token)
+  await ask('POST', `/auctions/${auctionId}/close`, {})
+  await ask('DELETE', `/buyers/${id}`)
+
+  expect((await ask('GET', `/buyers/${email}/export`)).body).toMatchObject({ id })
+  expect((await ask('POST', '/blocks', { bidderId: email })).body['matched']).toEqual({ id })
+  expect(await isSignedIn(token)).toBe(true)
+  await ask('POST', '/tokens/revoke', { subject: email })
+  expect(await isSignedIn(token)).toBe(false)
+})
+
+test('NAMED1 several matches are refused, and nothing happens', async () => {
+  const buyer = await register('Dora Buyer', { email: 'dora@example.org' })
+  const member = await invite('Dora Staff', 'dora@example.org')
+
+  const { body, status } = await ask('POST', '/tokens/revoke', { subject: 'dora@example.org' })
+  expect([status, body['code']]).toEqual([409, 'several_match'])
+  expect(body['detail']).toContain(`Dora Staff (${member.id}), Dora Buyer (${buyer.id})`)
+  expect([await isSignedIn(buyer.token), await isSignedIn(member.token)]).toEqual([true, true])
+})
+
+test('NAMED1 registering with an address does not shield the token that has it as its id', async () => {
+  const subject = 'eve@example.org'
+  const token = await house.tokenFor(subject, 'bidder')
+  await register('A decoy', { email: subject })
+  await ask('POST', '/tokens/revoke', { subject })
+  expect(await isSignedIn(token)).toBe(false)
+
+  const bidderId = 'finn@example.org' as SubjectId
+  await register('Another decoy', { email: bidderId })
+  const sale = await house.call(operator, 'createSale', { body: { title: 'Rugs' } })
+  await ask('POST', `/sales/${sale.id}/paddle`, {}, await house.tokenFor(bidderId, 'bidder'))
+  expect((await ask('POST', '/blocks', { bidderId })).body).toEqual({
+    bidderId,
+    matched: { id: bidderId },
+    blocked: true,
+  })
+})
+
+test('NAMED1 records that share an address do not shield a seller who has it as their id', async () => {
+  const subject = 'sam@example.org'
+  const token = await house.tokenFor(subject, 'seller')
+  await house.call(token, 'createSale', { body: { title: 'Clocks' } })
+  for (const name of ['Kit Moss', 'Lou Park']) await register(name, { email: subject })
+
+  expect((await ask('POST', '/tokens/revoke', { subject })).body).toMatchObject({ matched: { id: subject } })
+  expect(await isSignedIn(token)).toBe(false)
+})
+
+test('NAMED1 `asId` reaches an unused token, and nobody who has its id as an address', async () => {
+  const subject = 'una@example.org'
+  const token = await house.tokenFor(subject, 'bidder')
+  const other = await register('Max Reed', { email: subject })
+  await register('Ned Shaw', { email: subject })
+  expect((await ask('POST', '/tokens/revoke', { subject })).body['code']).toBe('several_match')
+
+  await ask('POST', '/tokens/revoke', { subject, asId: true })
+  expect([await isSignedIn(token), await isSignedIn(other.token)]).toEqual([false, true])
+  expect((await ask('POST', '/blocks', { bidderId: subject, asId: true })).body).toEqual({
+    bidderId: subject,
+    blocked: true,
+  })
+})
+
+test('NAMED1 a change of details needs the id, because anybody can register with an address', async () => {
+  const { id } = await register('Oz Tate', { email: 'vera@example.org' })
+
+  expect((await ask('PATCH', '/buyers/vera@example.org', { postalAddress: '7 Elm Row' })).status).toBe(404)
+  expect((await ask('GET', `/buyers/${id}`)).text).not.toContain('Elm Row')
+})
+
+test('NAMED2 a block that matched nobody is flagged, and hides nobody from a later one', async () => {
+  const bidderId = 'gus@example.org'
+  expect((await ask('POST', '/blocks', { bidderId })).body).toEqual({ bidderId, blocked: true })
+  const { id } = await register('Gus', { email: bidderId })
+  await ask('POST', '/blocks', { bidderId })
+
+  const listFlags = async () =>
+    Object.fromEntries(
+      (await house.call(operator, 'listBlocked')).blocked.map((one) => [
+        one.bidderId,
+        one.hasNoRecord === true,
+      ]),
+    )
+  expect(await listFlags()).toMatchObject({ [bidderId]: true, [id]: false })
+
+  await ask('POST', '/blocks', { bidderId, blocked: false })
+  expect(await listFlags()).toHaveProperty([id])
+  expect(await listFlags()).not.toHaveProperty([bidderId])
+})
+
+test('NAMED2 removing an unknown id succeeds without an event', async () => {
+  const removed = await ask('DELETE', '/buyers/shop:never')
+  expect([removed.status, removed.headers.get('location')]).toEqual([204, null])
+  expect((await ask('DELETE', '/staff/staff:never')).status).toBe(204)
+  expect((await ask('POST', '/blocks', { bidderId: 'shop:never', blocked: false })).status).toBe(200)
+  expect((await ask('GET', '/buyers/shop:never/export')).status).toBe(404)
+  expect(await readLedger()).not.toContain(':never')
+})
+
+test('NAMED3 an address gives a job, but tells an outside seller nothing about the staff', async () => {
+  const hana = await invite('Hana', 'hana@example.org')
+  const outsider = await house.tokenFor('outsider', 'seller')
+  async function giveJob(token: string, dryRun = false) {
+    const { id } = await house.call(token, 'createSale', { body: { title: 'Lamps' } })
+    return house.call(token, 'setSaleStaff', {
+      id,
+      subject: 'hana@example.org',
+      body: { jobs: ['door'], dryRun },
+    })
+  }
+
+  expect(await giveJob(operator, true)).toMatchObject({ matched: { id: hana.id }, staff: [] })
+  expect(await giveJob(operator)).toMatchObject({ matched: { name: 'Hana' }, staff: [{ id: hana.id }] })
+  expect(await giveJob(outsider, true)).toEqual({ staff: [], available: [] })
+
+  const { id } = await register('Ivo', { email: 'ivo@example.org' })
+  const known = await ask('GET', '/buyers/ivo@example.org', undefined, outsider)
+  const unknown = await ask('GET', '/buyers/no@example.org', undefined, outsider)
+  expect(known.text).toBe(unknown.text)
+  expect(known.text).not.toContain(id)
+})
+
+test('NAMED4 inviting somebody again makes a new link, and no second member', async () => {
+  const body = { name: 'Jo Lee', email: 'jo@example.org' }
+  const first = await house.call(operator, 'inviteStaff', { body })
+  const second = await house.call(operator, 'inviteStaff', { body })
+  expect(second.id).toBe(first.id)
+  expect(second.code).not.toBe(first.code)
+
+  for (const other of [{ role: 'operator' }, { name: 'Kim' }])
+    expect((await ask('POST', '/staff', { ...body, ...other })).body['code']).toBe('likely_duplicate')
+  const { staff } = await house.call(operator, 'listStaff')
+  expect(staff.filter(({ email }) => email === body.email)).toMatchObject([
+    { id: first.id, role: 'volunteer' },
+  ])
+})
