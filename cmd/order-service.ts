@@ -2,8 +2,8 @@
  * `martillo orders`, `payments`, `distribution`, `delivery` and `reporting`: one after-sale service in its own process.
  *
  * Only orders connects to the state cluster. Any number of processes can run the same service, and share its work.
- * Invariant: the process starts and waits while its database, the broker or another service is down. No other
- * service touches its database, the broker or a provider before orders has responded, because it may belong to a trial copy.
+ * Invariant: the process starts and waits while its database, the broker or another service is down. A service
+ * whose database was restored does no work before orders has responded, because it may belong to a trial copy.
  * Source: docs/guides/after-sale.md; docs/internals/spec.md AFTER19.
  */
 
@@ -36,7 +36,7 @@ import { type TcpOptions, tcpDial } from '../lib/wire/tcp.ts'
 import type { ConsumerName, DatabaseName, Started } from '../services/after-sale/index.ts'
 import { connectCluster, ordersPrincipal } from '../state-cluster/index.ts'
 import { loadAfterSale, open, openBroker, openPeers, startConfigured } from './wiring/after-sale.ts'
-import { awaitOrders } from './wiring/await-orders.ts'
+import { awaitOrders, keepLiveMark } from './wiring/await-orders.ts'
 import { followClusterKeys, keysService } from './wiring/cluster-keys.ts'
 import { floorService } from './wiring/floor.ts'
 import { openHealth } from './wiring/health.ts'
@@ -119,7 +119,9 @@ async function run(name: ConsumerName, options: Options, connect?: (start: Start
     const providers = chooseProviders(config.afterSale)
 
     let started: Started | undefined
-    const hold = name === 'orders' ? drill : await awaitOrders(start, lookUpDeliveries, options)
+    const hasBroker = (config.afterSale.amqpUrl ?? config.afterSale.pulsarUrl) !== undefined
+    const trialCheck = { clock, logger, databaseUrl: urlOf(name), hasBroker, lookUpDeliveries }
+    const hold = name === 'orders' ? drill : await awaitOrders(start, trialCheck)
     await startUnlessDrill(start, hold, options, async (start) => {
       const bus = (await openBroker(start, parts, [...peers.keys()])) ?? new HttpBus(peers, subscriptions)
       const running = await startConfigured(
@@ -127,6 +129,7 @@ async function run(name: ConsumerName, options: Options, connect?: (start: Start
         { ...parts, ordersPeer: peers.get('orders') },
         { names: [name], bus, urlOf, providers, isShared: true },
       )
+      if (name !== 'orders') await keepLiveMark(start, trialCheck)
       started = { running, bus }
     })
 

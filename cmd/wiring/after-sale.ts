@@ -190,11 +190,11 @@ export async function startConfigured(
     metrics,
   })
   if (linked !== undefined) running.lookUpDeliveries = linked.lookUpDeliveries
-  const { delivery } = running
+  const { books, delivery } = running
   const { carrierWebhookHost: host, carrierWebhookPort: port, carrierWebhookSecret: secret } = config
   if (delivery !== undefined && port !== undefined && secret !== undefined)
     await open(start, 'carrier webhook', () =>
-      listenForCarrier(delivery, secret, { host, port, clock, logger }),
+      listenForCarrier(delivery, secret, { host, port, clock, logger }, books),
     )
   return running
 }

@@ -22,6 +22,7 @@ import type { LookUpDeliveries } from './deliveries.ts'
 import { delivery } from './delivery/machine.ts'
 import { distribution } from './distribution/machine.ts'
 import { BuiltInParty } from './kit/built-in-party.ts'
+import { liveMarksTable } from './kit/live-mark.ts'
 import type { Machine } from './kit/machine.ts'
 import type { Party, Reply, Request } from './kit/party.ts'
 import { Service, type ServiceOptions } from './kit/service.ts'
@@ -132,8 +133,22 @@ const ordersMigrations = [
   waitsTable,
   lateDueColumn,
 ]
-const paymentsMigrations = [serviceTables, batchedOutbox, stagedTable, reportTables, waitingLotsIndex]
-const goodsMigrations = [serviceTables, batchedOutbox, stagedTable, waitingLotsIndex, askedOrders]
+const paymentsMigrations = [
+  serviceTables,
+  batchedOutbox,
+  stagedTable,
+  reportTables,
+  waitingLotsIndex,
+  liveMarksTable,
+]
+const goodsMigrations = [
+  serviceTables,
+  batchedOutbox,
+  stagedTable,
+  waitingLotsIndex,
+  askedOrders,
+  liveMarksTable,
+]
 
 /** Starts a part that has a `stop` method. */
 function run<Part extends { stop(): Promise<void> }>(

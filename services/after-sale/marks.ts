@@ -166,9 +166,13 @@ export async function answerTask(
 
   const hindrance = answer.sendAgain && (await sendAgain(books, answer, standing))
   if (hindrance) return { conflict: hindrance }
-  if (isDone && state === 'preparing' && !row.facts.isAsked) await notePacking(books, standing)
+  if (isDone && state === 'preparing' && !row.facts.isAsked)
+    await notePacking(books, standing, row.facts.readyFor)
 
-  const facts = { ...listFacts(answer), ...(isDone && listBookFacts(state, standing)) }
+  // A delivery that is parked has the carrier's reason, which stands unless staff give their own.
+  const carriersReason = state === 'delivering' && row.parked !== null ? row.facts.reason : undefined
+  const explained = { ...(carriersReason && { reason: carriersReason }), ...answer }
+  const facts = { ...listFacts(explained), ...(isDone && listBookFacts(state, standing)) }
   await service.answer({ orderId, state, answer: isDone ? 'done' : 'refused', facts })
   if (books !== undefined && facts.paidAmount) await reportMarked(service, books, orderId, standing)
   return 'committed'

@@ -12,7 +12,8 @@ export function createSitePoster(config: NotifierConfig, clock: Clock, secretOf:
     timeoutMs,
     privateAllowed,
     now: () => clock.nowMs(),
-    socketsMax: 16,
+    // Eight webhooks have up to 16 posts in flight each, and one that hangs must not hold up the others.
+    socketsMax: 128,
     addresses: new HostAddresses(clock),
   })
   // No buyer's signer starts with a space.

@@ -161,7 +161,8 @@ describe.skipIf(!hasPostgres)('orders and the books', () => {
     bank.isSlow = false
 
     await expectOrders(twice.lot, delivered)
-    await house.ask(`/auctions/${twice.lot}/reopen`, {})
+    // The books hear of the delivery after the order, so they may still have the lot with the carrier.
+    await house.ask(`/auctions/${twice.lot}/reopen`, { override: ['collected', 'shipping'] })
     await twice.close()
     const { id } = await awaitParked('the lot was delivered')
     await expectOrders(twice.lot, { id, ...delivered }, { state: 'created' })

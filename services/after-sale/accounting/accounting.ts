@@ -7,6 +7,7 @@ import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import {
   beginCharge,
   beginRefund,
+  findPackedVersion,
   readAddressVersions,
   readClearedLot,
   readPurpose,
@@ -116,8 +117,8 @@ export function connectBooks(cluster: Cluster): OrderAccounting {
     repeatShipment: (repeat) => repeatShipment(cluster, repeat),
     readAddressVersions: ({ buyerIds }) => readAddressVersions(cluster, buyerIds),
 
-    async recordPacking({ payerId, purchaseId }) {
-      const [addressVersion = ''] = await readAddressVersions(cluster, [payerId])
+    async recordPacking({ payerId, purchaseId, readyFor }) {
+      const addressVersion = await findPackedVersion(cluster, payerId, readyFor)
       await recordPacking(cluster, { purchaseId, addressVersion })
     },
   }

@@ -1,4 +1,5 @@
 /** Desk work on lots that have orders. All tests of one setup share its server and services, and each has its own sale. */
+import { Webhook } from 'standardwebhooks'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { systemClock as clock } from '../../../lib/runtime/clock.ts'
 import { silentLogger as logger } from '../../../lib/runtime/logger.ts'
@@ -7,8 +8,9 @@ import { startServices } from '../../../lib/runtime/services.ts'
 import { MemoryCluster } from '../../../server/testing/memory-cluster.ts'
 import { TestHouse } from '../../../server/testing/test-server.ts'
 import { knownFeatures } from '../../../state-cluster/index.ts'
-import { type Desk, localDesk, startAfterSale } from '../index.ts'
+import { type Desk, listenForCarrier, localDesk, startAfterSale } from '../index.ts'
 import { partyOf, type Reply } from '../kit/party.ts'
+import type { Service } from '../kit/service.ts'
 import { hasPostgres, testPostgres } from '../testing/postgres.ts'
 import { newDatabases } from '../testing/run.ts'
 import { connectBooks } from './accounting.ts'
@@ -78,12 +80,33 @@ async function openWarehouse(postgres: Postgres, hasProviders: boolean) {
   return { cluster, house, running, replies, asked, done, outage, send, ask }
 }
 
-const register = ({ ask }: Warehouse) => ask('/buyers', { name: 'Ann', postalAddress: '1 Main St' })
+const register = ({ ask }: Warehouse, details: object = { postalAddress: '1 Main St' }) =>
+  ask('/buyers', { name: 'Ann', ...details })
+
+/** Resolves with the status of the response to a carrier's signed report. */
+async function reportAsCarrier({ running }: Warehouse, report: object): Promise<number> {
+  const secret = `whsec_${'A'.repeat(32)}`
+  const options = { host: '127.0.0.1', port: 0, clock, logger }
+  const { close, url } = await listenForCarrier(running.delivery as Service, secret, options, running.books)
+  stops.push(async () => close())
+
+  const body = JSON.stringify(report)
+  const now = new Date()
+  const headers = {
+    'webhook-id': 'a',
+    'webhook-timestamp': String(Math.floor(now.getTime() / 1_000)),
+    'webhook-signature': new Webhook(secret).sign('a', now, body),
+  }
+  return (await fetch(`${url}/carrier`, { method: 'POST', headers, body })).status
+}
 
 /** Sells a lot for 130.00 with its charges. The provider of the step `stopAt` has its request, and does not decide until `resume`. */
-async function sell(warehouse: Warehouse, { stopAt = '', sale = '', number = '1', deposit = 0 } = {}) {
+async function sell(
+  warehouse: Warehouse,
+  { stopAt = '', sale = '', number = '1', deposit = 0, isPickUp = false } = {},
+) {
   const { ask, asked, done, replies, running, send } = warehouse
-  const buyer = await register(warehouse)
+  const buyer = await register(warehouse, isPickUp ? {} : undefined)
   const deposits = deposit > 0 && { deposit: { least: deposit, multiple: 10 } }
   const saleId = sale || (await ask('/sales', { title: 'Clocks', charges, ...deposits })).id
   const terms = { lot: number, title: 'A clock', openingBid: 10_000, durationMs: 3_600_000 }
@@ -135,7 +158,7 @@ async function sell(warehouse: Warehouse, { stopAt = '', sale = '', number = '1'
       for (const name of ['payments', 'distribution', 'delivery'] as const) await running[name]?.wake([id])
     },
     /** Resolves once a service has asked the books, and keeps the order back. */
-    isHeldBy: (service: 'payments' | 'delivery', waitsFor = 'clearance') =>
+    isHeldBy: (service: 'payments' | 'distribution' | 'delivery', waitsFor = 'clearance') =>
       until(
         async () => running[service]?.reader.rows('select facts from orders where order_id = $1', [id]),
         [{ facts: { waitsFor } }],
@@ -350,6 +373,67 @@ describe.skipIf(!hasPostgres)('orders follow the desk', () => {
       expect(sold.acts()).toEqual(['taking 13000', 'preparing 13000', 'unpreparing 13000', ...once.slice(1)])
     })
 
+    const refusal = { answer: 'refused', reason: 'No such street' } as const
+    const parked = { state: 'prepared', parkedReason: expect.stringContaining('No such street') }
+
+    test("AFTER44 a carrier's refusal keeps the sale, and staff can send the lot again", async () => {
+      const sold = await sell(automatic, { stopAt: 'delivering' })
+      await sold.resume(refusal)
+      await sold.reaches(parked)
+      expect((await sold.orders())[0]).not.toHaveProperty('withCarrier')
+      expect(await sold.invoice()).toMatchObject({ status: 'paid' })
+
+      await sold.resume()
+      await automatic.ask(`/after-sale/orders/${sold.id}/mark`, { status: 'failed', sendAgain: true })
+      await until(sold.orders, [delivered, { state: 'cancelled', reason: 'No such street' }])
+      expect(sold.acts()).toEqual(['taking 13000', 'preparing 13000', 'unpreparing 13000', ...once.slice(1)])
+    })
+
+    test('AFTER44 a retry after a refusal asks the books before the carrier', async () => {
+      const sold = await sell(automatic, { stopAt: 'delivering' })
+      await sold.resume(refusal)
+      await sold.reaches(parked)
+      await sold.onPurchase('hold')
+      await sold.resume()
+      await automatic.ask(`/after-sale/orders/${sold.id}/retry`, {})
+      await sold.isHeldBy('delivery')
+
+      await sold.onPurchase('hold', { held: false })
+      await sold.reaches(delivered)
+      expect(sold.acts()).toEqual(once)
+    })
+
+    test('AFTER44 a refused lot that is collected at the desk no longer needs attention', async () => {
+      const sold = await sell(automatic, { stopAt: 'delivering' })
+      await sold.resume(refusal)
+      await sold.reaches(parked)
+      await sold.onInvoice('collection')
+      await sold.ends()
+      await sold.reaches({ ...delivered, collected: true })
+    })
+
+    test('AFTER44 voiding the purchase of a refused lot refunds it without a mark', async () => {
+      const sold = await sell(automatic, { stopAt: 'delivering' })
+      await sold.resume(refusal)
+      await sold.reaches(parked)
+      await sold.onPurchase('void')
+      await sold.reaches({ state: 'cancelled' })
+      expect(sold.acts()).toEqual(['taking 13000', 'preparing 13000', 'unpreparing 13000', 'refunding 13000'])
+    })
+
+    test('AFTER44 a failure that the carrier reports is refunded only when staff cancel', async () => {
+      const sold = await sell(automatic, { stopAt: 'delivering' })
+      const report = { orderId: sold.id, status: 'failed', reason: refusal.reason }
+      expect(await reportAsCarrier(automatic, report)).toBe(200)
+      expect(await reportAsCarrier(automatic, report)).toBe(200)
+      await sold.reaches(parked)
+      expect(sold.acts()).toEqual(['taking 13000', 'preparing 13000'])
+
+      await sold.mark('failed')
+      await sold.reaches({ state: 'cancelled' })
+      expect(sold.acts().at(-1)).toBe('refunding 13000')
+    })
+
     test('AFTER35 a collection completes the order, and undoing it resumes the order', async () => {
       const sold = await sell(automatic, { stopAt: 'preparing' })
       await sold.onInvoice('collection')
@@ -494,6 +578,23 @@ describe.skipIf(!hasPostgres)('orders follow the desk', () => {
       await until(() => manual.send(`/after-sale/orders/${sold.id}/retry`, {}), { status: 200 })
       await sold.mark('refunded')
       await until(markPaid, { status: 200 })
+    })
+
+    test.each([
+      ['a replaced address', false, ['2 Side St'], 'address'],
+      ['a first address', true, ['2 Side St'], undefined],
+      ['a first address that is replaced', true, ['2 Side St', '3 Last St'], 'address'],
+    ])('AFTER42 %s between the slip and the mark', async (_, isPickUp, addresses, hold) => {
+      const sold = await sell(manual, { isPickUp })
+      await sold.mark('paid')
+      await sold.isHeldBy('distribution', 'mark')
+      const { id, token } = sold.buyer
+      for (const postalAddress of addresses)
+        await manual.house.ask(`/buyers/${id}`, { method: 'PATCH', token, body: { postalAddress } })
+
+      await sold.mark('packed')
+      await sold.reaches({ state: 'prepared' })
+      expect((await sold.orders())[0].hold).toBe(hold)
     })
 
     test('AFTER32 an erasure waits until the parcel is delivered', async () => {

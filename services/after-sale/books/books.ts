@@ -217,8 +217,12 @@ export interface OrderAccounting {
     readonly payerId: string
     readonly status: 'with_carrier' | 'delivered' | 'failed'
   }): Promise<void>
-  /** Records the version of the payer's present address. */
-  recordPacking(packing: { readonly purchaseId: string; readonly payerId: string }): Promise<void>
+  recordPacking(packing: {
+    readonly purchaseId: string
+    readonly payerId: string
+    /** The version of the address when the order became ready to pack. Default: the present one. */
+    readonly readyFor?: string | undefined
+  }): Promise<void>
   /** One version for each buyer, in order. */
   readAddressVersions(wanted: { readonly buyerIds: readonly string[] }): Promise<readonly string[]>
   /** Resolves with false if the purchase is void, or the lot is lost or handed over. */

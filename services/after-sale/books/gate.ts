@@ -3,7 +3,7 @@
  *
  * Asking is not a lock. Once a provider may have the request, it is retried to its end, and orders/checker.ts tells staff of a
  * change that came too late. Only a changed address pauses the retries, since each would carry the new one.
- * Source: docs/internals/spec.md AFTER34, AFTER42.
+ * Source: docs/internals/spec.md AFTER34, AFTER42, AFTER44.
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import { holdReasons } from '../../../protocol/office/order-marks.ts'
@@ -17,8 +17,10 @@ import {
   type Reply,
   type Request,
 } from '../kit/party.ts'
+import type { OrderRow } from '../kit/tables.ts'
 import type { Facts, Order } from '../schema/events.ts'
 import { isProviderAsked, type OrderAccounting, type Standing } from './books.ts'
+import { hasSaleToKeep, parkRefusal, reportRefusal, unparkSettledRefusals } from './carrier-refusal.ts'
 import { hasHeard, parkForBooks, parkOnce, unknown, waitFor } from './replies.ts'
 import { Waker } from './waker.ts'
 
@@ -43,9 +45,13 @@ export async function readStandingOf(
 }
 
 /** Call it before a warehouse is first asked, and before staff's mark is committed. */
-export async function notePacking(books: OrderAccounting | undefined, standing: Standing): Promise<void> {
+export async function notePacking(
+  books: OrderAccounting | undefined,
+  standing: Standing,
+  readyFor?: string,
+): Promise<void> {
   if (!('purchaseId' in standing)) return
-  await books?.recordPacking({ purchaseId: standing.purchaseId, payerId: standing.payerId })
+  await books?.recordPacking({ purchaseId: standing.purchaseId, payerId: standing.payerId, readyFor })
 }
 
 /** Why the lot must stay, or undefined if it may leave. Providers' tasks and staff's marks both ask this. */
@@ -103,7 +109,8 @@ export class Gate implements Party {
 
   async prepare(host: Host): Promise<boolean> {
     this.#host = host
-    await this.#waker.look(host)
+    const readStanding = (row: OrderRow) => readStandingOf(this.#books, row)
+    await this.#waker.look(host, { onLots: (lotIds) => unparkSettledRefusals(host, lotIds, readStanding) })
     return true
   }
 
@@ -139,7 +146,7 @@ export class Gate implements Party {
     const collectedIn = 'isHandedOver' in standing && standing.isHandedOver ? timeline : null
     if (findObstacle(facts, standing) !== undefined)
       return waitFor(waitsForAddress ? 'address' : 'clearance', { collectedIn })
-    if (!hasProvider) return waitFor('mark', { collectedIn })
+    if (!hasProvider) return waitFor('mark', { collectedIn, ...(await this.#noteAddress(request, standing)) })
 
     if (state === 'preparing') await notePacking(this.#books, standing)
     const amendment = 'amendment' in standing ? standing.amendment : undefined
@@ -152,7 +159,23 @@ export class Gate implements Party {
     )
     if (notes.length > 0) await host.note(notes)
     const { ofDemo, usual = ofDemo } = this.#providers
-    return await (usual as Party).ask(cleared.map(toProviderRequest))
+    const replies = await (usual as Party).ask(cleared.map(toProviderRequest))
+    return await Promise.all(
+      cleared.map(({ request }, at) => this.#keepSale(request, replies[at] ?? unknown)),
+    )
+  }
+
+  async #keepSale(request: Request, reply: Reply): Promise<Reply> {
+    if (reply.answer !== 'refused' || !hasSaleToKeep(request)) return reply
+    await reportRefusal(this.#books, await readStandingOf(this.#books, request))
+    return parkRefusal(reply.reason)
+  }
+
+  /** Staff can print a slip from now on, so their mark must count for this address, and not for a later one. */
+  async #noteAddress({ facts, state }: Request, standing: Standing): Promise<Facts> {
+    if (state !== 'preparing' || facts.readyFor !== undefined || !('payerId' in standing)) return {}
+    const [readyFor] = await this.#books.readAddressVersions({ buyerIds: [standing.payerId] })
+    return { readyFor }
   }
 
   /** The desk is warned of a shipment before the last look at the books, so that it cannot hand the lot over unawares. */
@@ -181,6 +204,7 @@ function toProviderRequest({ news, request }: Cleared): Request {
     collectedIn: _collected,
     isAsked: _asked,
     parkedFor: _parked,
+    readyFor: _ready,
     replaced: _replaced,
     waitsFor: _waits,
     reason,

@@ -23,6 +23,8 @@ interface Hooks {
   onNewStart?(changes: Changes, previous: Changes | undefined): Promise<void>
   /** Orders with these waits are woken whatever their lot. */
   listWaits?(changes: Changes): readonly Wait[]
+  /** Gets the lots that have changed, or undefined if any lot may have. */
+  onLots?(lotIds: readonly string[] | undefined): Promise<void>
 }
 
 export class Waker {
@@ -50,7 +52,9 @@ export class Waker {
     const changes = await this.#books.readChanges({ cursor: seen?.cursor })
     const isNewStart = seen === undefined || nameEra(seen) !== nameEra(changes)
     if (isNewStart) await hooks.onNewStart?.(changes, seen)
-    await wake(host, changes.lotIds, hooks.listWaits?.(changes) ?? [], isNewStart || hasGained)
+    const wakesAll = isNewStart || hasGained
+    await wake(host, changes.lotIds, hooks.listWaits?.(changes) ?? [], wakesAll)
+    await hooks.onLots?.(wakesAll ? undefined : changes.lotIds)
 
     this.#term = host.term
     this.#seen = changes

@@ -5,6 +5,7 @@
  *    │                      └─refused→ failed
  *    └─OrderWithdrawn→ withdrawn ─OrderPrepared→ failed
  *
+ * A carrier's refusal reaches this table only if there is no sale to keep. Otherwise the order is parked until staff mark it (books/carrier-refusal.ts).
  * A parcel is never recalled from the carrier. A withdrawal fails the order only if the carrier has not been asked (books/gate.ts).
  */
 import { defineMachine } from '../kit/machine.ts'

@@ -1,11 +1,14 @@
 /**
  * Receives a carrier's report that a parcel was delivered or failed.
  *
- * Invariant: only a report with a fresh, valid signature changes an order, and only the first outcome counts.
- * Source: Standard Webhooks; docs/guides/integrate.md; docs/internals/spec.md AFTER21.
+ * Invariant: only a report with a fresh, valid signature changes an order, and none changes an order that has ended.
+ * Source: Standard Webhooks; docs/guides/integrate.md; docs/internals/spec.md AFTER21, AFTER44.
  */
 import { Webhook } from 'standardwebhooks'
 import { z } from 'zod'
+import type { OrderAccounting } from '../books/books.ts'
+import { hasSaleToKeep, parkRefusal, reportRefusal } from '../books/carrier-refusal.ts'
+import { readStandingOf } from '../books/gate.ts'
 import { type Listener, type ListenOptions, listen, type Post, RequestError } from '../kit/http-server.ts'
 import type { Service } from '../kit/service.ts'
 import { readOrders } from '../kit/tables.ts'
@@ -20,6 +23,7 @@ export function listenForCarrier(
   delivery: Service,
   secret: string,
   options: ListenOptions,
+  books?: OrderAccounting,
 ): Promise<Listener> {
   const webhook = new Webhook(secret)
   return listen(options, {
@@ -30,6 +34,9 @@ export function listenForCarrier(
       const parsed = report.safeParse(verified(webhook, post))
       if (!parsed.success) throw new RequestError(400, z.prettifyError(parsed.error))
       const { orderId, status, ...facts } = parsed.data
+      if ('reason' in facts && (await parkFailure(delivery, books, orderId, facts.reason)))
+        return { orderId, status }
+
       await delivery.answer({
         orderId,
         state: 'delivering',
@@ -43,6 +50,22 @@ export function listenForCarrier(
       return { orderId, status }
     },
   })
+}
+
+/** Resolves with false if the order has no sale to keep. */
+async function parkFailure(
+  delivery: Service,
+  books: OrderAccounting | undefined,
+  orderId: string,
+  reason: string,
+): Promise<boolean> {
+  const [row] = await readOrders(delivery.reader, [orderId])
+  if (books === undefined || row === undefined || !hasSaleToKeep(row)) return false
+
+  const { facts, reason: parks } = parkRefusal(reason)
+  await delivery.answer({ orderId, state: 'delivering', answer: 'unknown', facts, parks })
+  await reportRefusal(books, await readStandingOf(books, row))
+  return true
 }
 
 function verified(webhook: Webhook, { body, headers }: Post): unknown {

@@ -3,6 +3,7 @@ import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { chownSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import pg from 'pg'
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { systemClock as clock } from '../../../lib/runtime/clock.ts'
 import { silentLogger as logger } from '../../../lib/runtime/logger.ts'
@@ -77,6 +78,20 @@ describe.runIf(hasPostgres)('PostgreSQL', () => {
     // No lock is left in the pool.
     expect(await open({ url: direct, isSole: true }).rows('select 1 as one')).toEqual([{ one: 1 }])
   })
+
+  test.runIf(hasPgBouncer).each([true, false])(
+    'SERVICE8 other programs of a pool in transaction mode get no time limit from us (writer: %s)',
+    async (isSole) => {
+      const url = await startPooler(await server.urlOf('limits'), 'pool_mode = transaction')
+      const [ours] = await Promise.allSettled([open({ url, isSole }).rows('select 1')])
+      expect(ours.status).toBe(isSole ? 'rejected' : 'fulfilled')
+
+      const other = new pg.Client(url).on('error', () => undefined)
+      onTestFinished(() => other.end())
+      await other.connect()
+      expect((await other.query('show statement_timeout')).rows).toEqual([{ statement_timeout: '0' }])
+    },
+  )
 
   test.runIf(hasPgBouncer)(
     'a service works behind PgBouncer in session mode, also after a restart',

@@ -235,9 +235,11 @@ export class Database {
     try {
       await client.connect()
       const session = this.#on(client)
-      await limitStatements(session, this.#statementMs)
+      // A setting on a shared session would reach the pool's other programs, so only the client's time limit applies there.
+      const isPooled = await isSessionShared(client, url)
+      if (!isPooled) await limitStatements(session, this.#statementMs)
       if (isSole || isShared) {
-        await refuseSharedSession(client, url)
+        if (isPooled) throw refusePooler(url)
         await endEarlierSessions(session, url, this.#name)
         await lock(session, url, isShared)
       }
@@ -315,14 +317,11 @@ async function readBackendPid(client: pg.Client): Promise<number | undefined> {
   return (await client.query<{ pid: number }>('select pg_backend_pid() as pid')).rows[0]?.pid
 }
 
-/**
- * The writer's lock belongs to a server session. A pooler in transaction mode lends that session to other clients and keeps
- * it open after we exit, so the lock would exclude nobody, or everybody.
- */
-async function refuseSharedSession(client: pg.Client, url: string): Promise<void> {
+/** A pooler in transaction mode lends our server session to other clients, and keeps it open after we exit. */
+async function isSessionShared(client: pg.Client, url: string): Promise<boolean> {
   const own = await readBackendPid(client)
   // A pooler invents the process id that it sends at login.
-  if (own === (client as { processID?: number }).processID) return
+  if (own === (client as { processID?: number }).processID) return false
   const other = createClient(url, connectMs).on('error', () => undefined)
   try {
     // A pool that rotates its sessions gives us another one. A pool that reuses the latest gives ours to the other client.
@@ -332,14 +331,18 @@ async function refuseSharedSession(client: pg.Client, url: string): Promise<void
       .connect()
       .then(() => readBackendPid(other))
       .catch(() => undefined)
-    if (hasRotated || others === own || own !== (await readBackendPid(client)))
-      throw new DatabaseError(
-        'database_pooled',
-        `${shown(url)} is behind a connection pooler in transaction or statement mode, where Martillo cannot hold its lock. Connect directly to PostgreSQL, or set pool_mode=session for this database in PgBouncer.`,
-      )
+    return hasRotated || others === own || own !== (await readBackendPid(client))
   } finally {
     other.end().catch(() => undefined)
   }
+}
+
+/** The writer's lock belongs to a server session, so on a shared one it would exclude nobody, or everybody. */
+function refusePooler(url: string): DatabaseError {
+  return new DatabaseError(
+    'database_pooled',
+    `${shown(url)} is behind a connection pooler in transaction or statement mode, where Martillo cannot hold its lock. Connect directly to PostgreSQL, or set pool_mode=session for this database in PgBouncer.`,
+  )
 }
 
 async function lock(session: Session, url: string, isShared: boolean): Promise<void> {

@@ -38,6 +38,8 @@ export type Reply =
 export interface Host extends Share {
   readonly reader: Pick<Session, 'rows'>
   wake(orderIds: readonly string[]): Promise<void>
+  /** Unparks orders, as an operator's retry does. */
+  retry(orderIds: readonly string[]): Promise<void>
   /** Commits facts about tasks that stay due. */
   note(notes: readonly Pick<Request, 'orderId' | 'state' | 'facts'>[]): Promise<void>
 }

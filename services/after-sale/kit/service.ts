@@ -516,6 +516,7 @@ export class Service {
       ...share,
       reader: this.#reader,
       wake: (ids) => this.wake(ids),
+      retry: (ids) => this.#submit({ retries: ids }),
       note: (notes) =>
         this.#submit({
           answers: notes.map((note) => ({ ...note, answer: 'unknown', againMs: clock.nowMs(), attempts: 0 })),

@@ -160,8 +160,10 @@ function factsJson(row: OrderRow): string {
   if (facts.order === undefined) return JSON.stringify(facts)
   row.orderJson ??= JSON.stringify(facts.order)
   let text = `{"order":${row.orderJson}`
-  for (const name in facts)
-    if (name !== 'order') text += `,"${name}":${JSON.stringify(facts[name as keyof Facts])}`
+  for (const name in facts) {
+    const value = facts[name as keyof Facts]
+    if (name !== 'order' && value !== undefined) text += `,"${name}":${JSON.stringify(value)}`
+  }
   return `${text}}`
 }
 

@@ -8,6 +8,7 @@ import type { OrderTotalsBody } from '../../../protocol/office/after-sale.ts'
 import type { Bus } from '../bus/bus.ts'
 import { bigints, texts } from '../kit/columns.ts'
 import { Database, DatabaseError } from '../kit/database.ts'
+import { liveMarksTable } from '../kit/live-mark.ts'
 import type { Migration } from '../kit/migrations.ts'
 import { type Envelope, type Facts, factsIn, shortType, UnreadableEvent } from '../schema/events.ts'
 
@@ -35,8 +36,8 @@ export class Reporting {
   #leave: () => void = () => undefined
 
   private constructor(url: string) {
-    this.#writer = new Database({ url, migrations: [tables] })
-    this.reader = new Database({ url, migrations: [tables] })
+    this.#writer = new Database({ url, migrations: [tables, liveMarksTable] })
+    this.reader = new Database({ url, migrations: [tables, liveMarksTable] })
   }
 
   /** Starts even if the database is down. Rejects if a newer version wrote it. */

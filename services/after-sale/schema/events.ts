@@ -55,7 +55,7 @@ export type Amendment = Required<
   >
 >
 
-/** What a task waits for. With `staff` and `retry` the order is parked, and only `staff` ends by itself. */
+/** What a task waits for. With the last three the order is parked. `staff` ends by itself, and `choice` once the books leave nothing to choose. */
 export type Wait =
   | 'books'
   | 'clearance'
@@ -70,6 +70,7 @@ export type Wait =
   | 'earlier_order'
   | 'staff'
   | 'retry'
+  | 'choice'
 
 /** A service keeps these to itself. */
 interface Notes {
@@ -78,7 +79,9 @@ interface Notes {
   /** The terms before each amendment. */
   readonly replaced?: readonly { readonly untilMs: number; readonly order: Order }[]
   /** The warehouse or the carrier may have the request, so it is retried whatever the books say. */
-  readonly isAsked?: true
+  readonly isAsked?: true | undefined
+  /** The version of the buyer's address when the order first waited for staff to pack it. A slip may have that address. */
+  readonly readyFor?: string | undefined
   /** While the books say that the buyer has the lot: their timeline. */
   readonly collectedIn?: string | null
   readonly waitsFor?: Wait
