@@ -95,7 +95,12 @@ async function exportAccounts(options: ExportOptions, io: Io): Promise<void> {
   print(target, io, { file: out, bytes: bytes.length }, () => `saved ${out}`)
 }
 
-function formatTotals(totals: SaleTotalsBody): string {
+function formatTotals(body: SaleTotalsBody): string {
+  const totals = {
+    ...body,
+    outstanding: body.debts ?? body.outstanding,
+    'refunds due': body.unsettled?.toRefund,
+  }
   const { currency, incomplete, sellThroughBasisPoints: rate, testPayments } = totals
   const always = ['hammer', 'total', 'paid', 'outstanding']
   const amounts = (
@@ -114,6 +119,7 @@ function formatTotals(totals: SaleTotalsBody): string {
       'paid',
       'writtenOff',
       'outstanding',
+      'refunds due',
       'commission',
     ] as const
   )

@@ -20,8 +20,9 @@ import { markOrder, undoSimulation } from '../core/billing/orders.ts'
 import { formatAmount } from './amounts.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
+import { table } from './table.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
-import { bidderText, facts, momentText, plain, table } from './text.ts'
+import { bidderText, facts, momentText, plain } from './text.ts'
 import { readAmount } from './values.ts'
 
 interface OrdersOptions extends TargetOptions {
@@ -145,7 +146,7 @@ async function mark(id: string, status: OrderMark, options: MarkOptions, io: Io)
 
   const { addressVersion } = newAddress ? await http.saleOrder(id) : {}
   if (newAddress && addressVersion === undefined)
-    throw usageFailure('the address has not changed since the lot was packed')
+    throw usageFailure('the address has not changed since packing began')
 
   const expectedAmount = given ?? open
   const request: OrderMarkRequest = {

@@ -22,9 +22,10 @@ import { registerEditVerb } from './auction-edit.ts'
 import { usageFailure } from './failure.ts'
 import { readCurrency } from './house-currency.ts'
 import { type Io, printJson, printLine } from './io.ts'
+import { table } from './table.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { readTerms, type TermOptions, withTermOptions } from './term-options.ts'
-import { auctionText, clip, plain, statusText, table } from './text.ts'
+import { auctionText, clip, plain, statusText } from './text.ts'
 import { readAmount, readAuctionId, readDuration, readInteger } from './values.ts'
 
 type CreateOptions = TargetOptions &

@@ -17,8 +17,9 @@ import { formatAmount, formatBid } from './amounts.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
 import { describeStanding } from './standing.ts'
+import { table } from './table.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
-import { clip, momentText, plain, statusText, table } from './text.ts'
+import { clip, momentText, plain, statusText } from './text.ts'
 import { readInteger } from './values.ts'
 
 interface BidsOptions extends TargetOptions {

@@ -11,11 +11,14 @@ import type { BlocksBody } from '../../protocol/sales/sale-answers.ts'
 import { isUserId } from '../../protocol/user-ids.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
+import { confirmMatch, describeMatch, unmatchedOption, warnOfNamesakes } from './named-person.ts'
+import { table } from './table.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
-import { bidderText, clip, momentText, plain, table } from './text.ts'
+import { bidderText, clip, momentText, plain } from './text.ts'
 
 interface BlockOptions extends TargetOptions {
   readonly reason?: string
+  readonly asId?: true
 }
 
 /** Registers subcommands of `martillo buyer`. */
@@ -24,23 +27,36 @@ export function registerBlockVerbs(buyer: Command, io: Io): void {
     ['block', true, 'block a bidder from all sales and auctions; existing bids remain valid'],
     ['unblock', false, 'allow a blocked bidder to bid again'],
   ] as const
-  for (const [verb, blocked, description] of verbs)
-    withTargetOptions(
-      buyer
-        .command(`${verb} <id>`)
-        .description(description)
-        .option('--reason <text>', 'reason, recorded in the audit log'),
-    )
-      .addHelpText('after', `\nExample:\n  $ martillo buyer ${verb} ID --reason "two invoices unpaid"`)
-      .action(async (id: string, { reason, ...options }: BlockOptions) => {
+  for (const [verb, blocked, description] of verbs) {
+    const command = buyer
+      .command(`${verb} <person>`)
+      .description(description)
+      .option('--reason <text>', 'reason, recorded in the audit log')
+    withTargetOptions(blocked ? command.addOption(unmatchedOption()) : command)
+      .addHelpText(
+        'after',
+        `\nExample:\n  $ martillo buyer ${verb} ada@example.org --reason "two invoices unpaid"`,
+      )
+      .action(async (id: string, { asId, reason, ...options }: BlockOptions) => {
         if (!isUserId(id)) throw usageFailure(`not a bidder id: ${id}`)
         const target = new Target(options, io)
         const http = target.http(await target.requireManagingToken())
-        const wanted = { bidderId: id as SubjectId, blocked, ...(reason !== undefined && { reason }) }
+        const wanted = {
+          bidderId: id as SubjectId,
+          blocked,
+          ...(reason !== undefined && { reason }),
+          ...(asId && { asId }),
+        }
+        if (blocked && !asId) await confirmMatch(io, id, () => http.blockBidder({ ...wanted, dryRun: true }))
+
         const done = await http.blockBidder(wanted)
+        if (done.matched === undefined) await warnOfNamesakes(io, http, id)
         if (target.isJson) printJson(io, done)
-        else printLine(io, `${verb}ed ${id} in all sales`)
+        else if (blocked || done.matched)
+          printLine(io, `${verb}ed ${describeMatch(id, done.matched)} in all sales`)
+        else printLine(io, `no block has the id ${plain(id)}`)
       })
+  }
   withTargetOptions(buyer.command('blocked').description('list blocked bidders'))
     .addHelpText('after', '\nExample:\n  $ martillo buyer blocked --json')
     .action((options: TargetOptions) => listBlocked(new Target(options, io), io))
@@ -61,11 +77,12 @@ async function listBlocked(target: Target, io: Io): Promise<void> {
     printLine(
       io,
       table(
-        [{ title: 'BIDDER' }, { title: 'SINCE' }, { title: 'WHY' }],
-        blocked.map(({ reason, since, ...bidder }) => [
+        [{ title: 'BIDDER' }, { title: 'SINCE' }, { title: 'WHY' }, { title: 'NOTE' }],
+        blocked.map(({ hasNoRecord, reason, since, ...bidder }) => [
           bidderText(bidder),
           momentText(since),
           clip(plain(reason ?? '-'), 80),
+          hasNoRecord ? 'no record has this id' : '',
         ]),
       ),
     )

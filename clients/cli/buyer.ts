@@ -1,5 +1,5 @@
 /**
- * `martillo buyer add`, `buyer remove`, `token` and `revoke`: manages buyers, and the tokens for bidding,
+ * `martillo buyer add`, `buyer export`, `token` and `revoke`: manages buyers, and the tokens for bidding,
  * selling and managing. A new token is printed once, and only to standard output.
  */
 
@@ -20,6 +20,7 @@ import {
 import { registerErasureVerbs } from './erasures.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
+import { confirmMatch, describeMatch, unmatchedOption, warnOfNamesakes } from './named-person.ts'
 import { signInLink } from './sign-in-link.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { facts, momentText, plain } from './text.ts'
@@ -68,22 +69,15 @@ export function registerBuyerVerbs(program: Command, io: Io): void {
     )
     .action((options: AddOptions) => addBuyer(new Target(options, io), options, io))
   registerDetailVerbs(buyer, io)
-  withTargetOptions(
-    buyer
-      .command('remove <id>')
-      .description(
-        "erase a buyer's personal data; the bids remain, and the contact details while a purchase is unpaid",
-      )
-      .addHelpText('after', '\nExample:\n  $ martillo buyer remove abcdefghijklmnopqrst'),
-  ).action((id: string, options: TargetOptions) => removeBuyer(new Target(options, io), id, io))
 
   withTargetOptions(
-    buyer.command('export <id>').description('print everything that is stored about a buyer, as JSON'),
+    buyer.command('export <person>').description('print everything that is stored about a buyer, as JSON'),
   )
-    .addHelpText('after', '\nExample:\n  $ martillo buyer export abcdefghijklmnopqrst > ada.json')
-    .action(async (id: string, options: TargetOptions) => {
+    .addHelpText('after', '\nExample:\n  $ martillo buyer export ada@example.org > ada.json')
+    .action(async (typed: string, options: TargetOptions) => {
       const target = new Target(options, io)
-      printJson(io, await buyerDataOf(target.http(await target.requireManagingToken()), id))
+      const http = target.http(await target.requireManagingToken())
+      printJson(io, await buyerDataOf(http, typed))
     })
 
   registerErasureVerbs(buyer, io)
@@ -108,6 +102,7 @@ interface RevokeOptions extends TargetOptions {
   readonly subject?: string
   readonly outside?: string
   readonly all?: true
+  readonly asId?: true
 }
 
 function registerRevoke(program: Command, io: Io): void {
@@ -115,7 +110,8 @@ function registerRevoke(program: Command, io: Io): void {
     program
       .command('revoke')
       .description('revoke all tokens issued so far to one subject, or to everyone (operator only)')
-      .option('--subject <name>', 'subject whose tokens are revoked')
+      .option('--subject <name>', 'id, e-mail address or full name of the person whose tokens are revoked')
+      .addOption(unmatchedOption())
       .option('--outside <name>', 'subject as named by the external identity provider')
       .option(
         '--all',
@@ -136,11 +132,18 @@ async function revokeTokens(target: Target, options: RevokeOptions, io: Io): Pro
   const wanted = {
     ...(subject === undefined ? {} : { subject: subject as SubjectId }),
     ...(outside === undefined ? {} : { outsideSubject: outside }),
+    ...(options.asId && { asId: true }),
   }
-  const revoked = await target.http(token).revokeTokens(wanted)
+  const http = target.http(token)
+  if (subject !== undefined && !options.asId)
+    await confirmMatch(io, subject, () => http.revokeTokens({ ...wanted, dryRun: true }))
+
+  const revoked = await http.revokeTokens(wanted)
+  if (subject !== undefined && revoked.matched === undefined) await warnOfNamesakes(io, http, subject)
   if (target.isJson) return printJson(io, revoked)
 
-  printLine(io, `revoked the tokens of ${revoked.subject ?? 'everybody'}`)
+  const whose = subject === undefined ? revoked.subject : describeMatch(subject, revoked.matched)
+  printLine(io, `revoked the tokens of ${whose ?? 'everybody'}`)
   if (revoked.siteWebhooks === undefined) return
   printLine(io, "the site's webhooks go on, and an operator's token can add one. Check that these are yours:")
   for (const { id, url } of revoked.siteWebhooks) printLine(io, `  ${id}  ${plain(url)}`)
@@ -168,14 +171,6 @@ async function addBuyer(target: Target, options: AddOptions, io: Io): Promise<vo
     ]),
   )
   printLine(io, 'bid with it: martillo bid ID AMOUNT --token TOKEN')
-}
-
-async function removeBuyer(target: Target, id: string, io: Io): Promise<void> {
-  if (!isUserId(id)) throw usageFailure(`not a buyer id: ${id}`)
-  const token = await target.requireManagingToken()
-  await target.http(token).removeBuyer(id as SubjectId)
-  if (target.isJson) printJson(io, { id, removed: true })
-  else printLine(io, `removed ${id}`)
 }
 
 async function issueToken(target: Target, options: TokenOptions, io: Io): Promise<void> {

@@ -18,8 +18,9 @@ import { houseCurrencyHelp, readCurrency } from './house-currency.ts'
 import { type Io, inert, printJson, printLine } from './io.ts'
 import { print } from './sale-shared.ts'
 import { readPremium } from './sale-terms.ts'
+import { table } from './table.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
-import { clip, facts, momentText, plain, table } from './text.ts'
+import { clip, facts, momentText, plain } from './text.ts'
 import { readAmount, readSaleId } from './values.ts'
 
 interface Options extends TargetOptions {
@@ -234,6 +235,7 @@ function formatStatement(statement: StatementBody): string {
         commission,
         isMarginScheme,
         isPaid,
+        isPending,
         lot = '-',
         outcome,
         payment = isPaid ? 'paid' : 'unpaid',
@@ -249,7 +251,7 @@ function formatStatement(statement: StatementBody): string {
               money(commission),
               `${payment === 'unpaid' ? 'not paid yet' : payment.replace('_', ' ')}${isMarginScheme ? ', margin scheme' : ''}`,
             ]
-          : ['-', '-', outcome ?? status]),
+          : ['-', '-', isPending ? 'still for sale' : (outcome ?? status)]),
       ],
     ),
   )

@@ -11,8 +11,9 @@ import type { DepositsBody, PaddleBody, SaleBody } from '../../protocol/sales/sa
 import { formatAmount } from './amounts.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
+import { table } from './table.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
-import { bidderText, facts, momentText, plain, table } from './text.ts'
+import { bidderText, facts, momentText, plain } from './text.ts'
 import { readAmount, readInteger, readSaleId } from './values.ts'
 
 interface DepositOptions extends TargetOptions {

@@ -11,8 +11,9 @@ import { isId, type SubjectId } from '../../protocol/ids.ts'
 import { collect } from './buyer.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
+import { table } from './table.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
-import { facts, momentText, plain, table } from './text.ts'
+import { facts, momentText, plain } from './text.ts'
 import { readDuration } from './values.ts'
 
 interface OfBuyer extends TargetOptions {

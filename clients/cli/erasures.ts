@@ -1,17 +1,29 @@
-/** `martillo buyer erasures | finish-erasure`: erasures that wait for an unpaid purchase. */
+/** `martillo buyer remove | erasures | finish-erasure`: erases a person, and manages the erasures that wait for an unpaid purchase. */
 
 import type { Command } from 'commander'
 import type { SubjectId } from '../../protocol/ids.ts'
 import type { ErasuresBody } from '../../protocol/office/personal-data.ts'
-import { isUserId } from '../../protocol/user-ids.ts'
+import { decodeUserId, isUserId } from '../../protocol/user-ids.ts'
 import { apiOf } from '../core/api/index.ts'
-import { usageFailure } from './failure.ts'
+import { erasePerson } from '../core/http/erase-person.ts'
+import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
+import { findProfile } from './named-person.ts'
+import { table } from './table.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
-import { bidderText, plain, table } from './text.ts'
+import { bidderText, momentText, plain } from './text.ts'
 
 /** Registers subcommands of `martillo buyer`. */
 export function registerErasureVerbs(buyer: Command, io: Io): void {
+  withTargetOptions(
+    buyer
+      .command('remove <person>')
+      .description(
+        "erase a buyer's personal data; bids remain, invoices keep the name and postal address, and contact details stay while a purchase is unpaid",
+      ),
+  )
+    .addHelpText('after', '\nExample:\n  $ martillo buyer remove ada@example.org')
+    .action((typed: string, options: TargetOptions) => removeBuyer(new Target(options, io), typed, io))
   withTargetOptions(
     buyer.command('erasures').description('list removed buyers whose details remain for an unpaid purchase'),
   )
@@ -19,7 +31,7 @@ export function registerErasureVerbs(buyer: Command, io: Io): void {
     .action((options: TargetOptions) => listErasures(new Target(options, io), io))
   withTargetOptions(
     buyer
-      .command('finish-erasure <id>')
+      .command('finish-erasure <person>')
       .description("erase a removed buyer's remaining details, once the purchases are settled"),
   )
     .addHelpText('after', '\nExample:\n  $ martillo buyer finish-erasure abcdefghijklmnopqrst')
@@ -30,6 +42,28 @@ export function registerErasureVerbs(buyer: Command, io: Io): void {
       if (target.isJson) printJson(io, { id, finished: true })
       else printLine(io, `no details of ${id} are kept for unpaid purchases`)
     })
+}
+
+async function removeBuyer(target: Target, typed: string, io: Io): Promise<void> {
+  if (!isUserId(typed)) throw usageFailure(`not a buyer id: ${typed}`)
+  const http = target.http(await target.requireManagingToken())
+  const profile = await findProfile(http, typed, { erasure: 'true' })
+  const id = profile === undefined ? typed : decodeUserId(profile.id)
+
+  const hasMatched = await erasePerson(http, id)
+  if (profile === undefined && !hasMatched)
+    throw new CliFailure(exitCodes.refused, `${plain(typed)} matches nobody`, { code: 'not_found' })
+  if (target.isJson) return printJson(io, { id, removed: true, ...profile?.erasure })
+
+  printLine(io, `removed ${profile && id !== typed ? bidderText({ bidderId: id, name: profile.name }) : id}`)
+  const { hasUnpaid, invoicesUntil } = profile?.erasure ?? {}
+  if (invoicesUntil !== undefined)
+    printLine(
+      io,
+      `issued invoices keep the name and postal address until ${momentText(invoicesUntil)}, and lose the e-mail address and phone number`,
+    )
+  if (hasUnpaid)
+    printLine(io, 'the name and contact details stay until nothing is unpaid: see martillo buyer erasures')
 }
 
 async function listErasures(target: Target, io: Io): Promise<void> {

@@ -28,8 +28,9 @@ import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
 import { print } from './sale-shared.ts'
 import { saveFile } from './save-file.ts'
+import { table } from './table.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
-import { bidderText, clip, facts, momentText, plain, table } from './text.ts'
+import { bidderText, clip, facts, momentText, plain } from './text.ts'
 import { readAmount, readSaleId } from './values.ts'
 
 interface ListOptions extends TargetOptions {

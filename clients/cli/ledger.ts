@@ -6,7 +6,7 @@
  * docs/guides/ledger.md; docs/internals/spec.md LEDGER7, LEDGER8, AUDIT1.
  */
 import { existsSync } from 'node:fs'
-import { rename, writeFile } from 'node:fs/promises'
+import { rename, rm, writeFile } from 'node:fs/promises'
 import { type Command, Option } from 'commander'
 import { nodePrimitives, sha256 } from '../../lib/runtime/signatures.ts'
 import type { HttpQueryOf } from '../../protocol/http/http-queries.ts'
@@ -22,14 +22,16 @@ import { fairnessOf } from '../../protocol/ledger/fairness.ts'
 import { isConsistent } from '../../protocol/ledger/merkle.ts'
 import { fromBase64, invalid } from '../../protocol/ledger/primitives.ts'
 import { apiOf } from '../core/api/index.ts'
-import { type Audit, auditOf, bundleOf } from '../core/http/audit.ts'
+import { type Audit, type AuditLine, auditOf, readAuditPages, readSignedLedger } from '../core/http/audit.ts'
 import type { HouseHttp } from '../core/index.ts'
+import { AuditExport } from './audit-export.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, inert, note, printJson, printLine } from './io.ts'
 import { ProgressLine } from './progress-line.ts'
 import { asProof, policyText, timelineText, withKeyOption } from './proofs.ts'
+import { table } from './table.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
-import { plain, table } from './text.ts'
+import { plain } from './text.ts'
 import { readSmallTextFile } from './text-file.ts'
 import { readInteger } from './values.ts'
 
@@ -113,7 +115,13 @@ export function registerLedgerVerbs(program: Command, io: Io): void {
       ).conflicts('export'),
     )
     .addHelpText('after', examples('audit ID', 'audit SALE --export sale.jsonl --token AUDITOR_TOKEN'))
-    .action((id: string, options: Options) => asProof('the audit', () => showAudit(id, options, io)))
+    .action((id: string, options: Options) =>
+      asProof('the audit', () =>
+        options.export === undefined
+          ? showAudit(id, options, io)
+          : exportAudit(id, options.export, options, io),
+      ),
+    )
 }
 
 async function showCheckpoint(options: Options, io: Io): Promise<void> {
@@ -194,20 +202,55 @@ async function showAudit(id: string, options: Options, io: Io): Promise<void> {
     },
   }).finally(() => progress.end())
   const { isWhole, lines } = audit
-  if (!isWhole) throw new CliFailure(exitCodes.refused, 'stopped before the end')
-  if (lines.length === 0)
-    throw new CliFailure(exitCodes.refused, `the ledger has no events for ${id}`, { code: 'not_found' })
+  if (!isWhole) throw stoppedFailure()
+  if (lines.length === 0) throw noEventsFailure(id)
   if (options.fairness) printFairness(id, audit, options, io)
-  else if (options.export !== undefined) {
-    await save(options.export, bundleOf(sha256, audit))
-    if (options.json) printJson(io, { file: options.export, entries: lines.length })
-    else
-      printLine(io, `wrote ${lines.length} events to ${options.export}; check the file with: martillo verify`)
-  } else
+  else
     for (const { entry: _, ...line } of lines)
       if (options.json) printJson(io, { ...line, proven: line.fault === undefined })
       else printLine(io, timelineText(line))
-  const wrong = lines.find(({ fault }) => fault !== undefined)
+  rejectWrong(lines.find(({ fault }) => fault !== undefined))
+}
+
+async function exportAudit(id: string, file: string, options: Options, io: Io): Promise<void> {
+  const target = new Target(options, io)
+  const http = target.http(await target.requireManagingToken())
+  const policy = options.key && policyText(options.key)
+  const signed = await readSignedLedger(http, { crypto: nodePrimitives, policy })
+
+  const progress = new ProgressLine(io)
+  function showProgress(text: string, share?: number): void {
+    if (io.signal.aborted) throw stoppedFailure()
+    progress.show(() => text, share)
+  }
+
+  const audit = await writing(file, AuditExport.open(`${file}.unsorted`))
+  try {
+    for await (const page of readAuditPages(http, id, signed.heads)) {
+      await writing(file, audit.add(page))
+      showProgress(`${audit.count} events fetched`)
+    }
+    const total = audit.count
+    if (total === 0) throw noEventsFailure(id)
+    const onProgress = (done: number): void =>
+      showProgress(`${done} of ${total} events checked`, done / total)
+    await save(file, audit.readBundle(signed, onProgress))
+  } finally {
+    progress.end()
+    await audit.close()
+  }
+
+  if (options.json) printJson(io, { file, entries: audit.count })
+  else printLine(io, `wrote ${audit.count} events to ${file}; check the file with: martillo verify`)
+  rejectWrong(audit.firstWrong)
+}
+
+const stoppedFailure = (): CliFailure => new CliFailure(exitCodes.refused, 'stopped before the end')
+
+const noEventsFailure = (id: string): CliFailure =>
+  new CliFailure(exitCodes.refused, `the ledger has no events for ${id}`, { code: 'not_found' })
+
+function rejectWrong(wrong: AuditLine | undefined): void {
   if (wrong !== undefined) invalid(`position ${wrong.position}: ${wrong.fault}`)
 }
 
@@ -236,10 +279,20 @@ function printFairness(id: string, { lines }: Audit, options: Options, io: Io): 
 
 /** Writes a file atomically. Only its owner can read it, because a bundle may contain secrets. */
 async function save(file: string, parts: Iterable<string>): Promise<void> {
+  const temporary = `${file}.new`
   try {
-    await writeFile(`${file}.new`, parts, { mode: 0o600, flush: true })
-    await rename(`${file}.new`, file)
+    await writing(file, writeFile(temporary, parts, { mode: 0o600, flush: true }))
+    await writing(file, rename(temporary, file))
   } catch (error) {
-    throw usageFailure(`cannot write ${file}: ${(error as Error).message}`)
+    // The first error says more than one of the removal.
+    await rm(temporary).catch(() => undefined)
+    throw error
   }
+}
+
+/** Turns a failure of the file system into a message that names the user's file. */
+function writing<Result>(file: string, work: Promise<Result>): Promise<Result> {
+  return work.catch((error: NodeJS.ErrnoException) => {
+    throw error.syscall === undefined ? error : usageFailure(`cannot write ${file}: ${error.message}`)
+  })
 }

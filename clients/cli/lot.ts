@@ -6,6 +6,7 @@ import { readPages } from '../../lib/runtime/read-pages.ts'
 import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
 import { asBidOn, type PricedLot } from '../../protocol/auctions/lot-prices.ts'
 import type { UnitPrice } from '../../protocol/money.ts'
+import type { LaterWork } from '../../protocol/sales/later-work.ts'
 import type { DeskBody, WrittenBid } from '../../protocol/sales/live-sales.ts'
 import { lotOfId } from '../../protocol/sales/lots.ts'
 import { type Api, apiOf, type Input, type Output } from '../core/api/index.ts'
@@ -15,8 +16,9 @@ import { formatBid } from './amounts.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { confirmMultiplier, type MultiplierOptions, multiplierOption } from './multiplier.ts'
 import { print } from './sale-shared.ts'
+import { table } from './table.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
-import { auctionText, facts, plain, statusText, table } from './text.ts'
+import { auctionText, facts, plain, statusText } from './text.ts'
 import { readAmount, readAuctionId, readInteger, readSaleId } from './values.ts'
 
 interface LotOptions extends TargetOptions, MultiplierOptions {
@@ -25,7 +27,8 @@ interface LotOptions extends TargetOptions, MultiplierOptions {
   readonly belowReserve?: true
   readonly unlessReconnecting?: boolean
   readonly lower?: true
-  readonly override?: true
+  /** A switch of `paper`, and a list of `reopen`. */
+  readonly override?: true | LaterWork[]
 }
 
 /** The operations that take a lot's id and a body, and return `Result`. */
@@ -41,6 +44,8 @@ type BuildBody<Id extends keyof Api> = (
 ) => Input<Id> extends { body?: infer Body } ? Body & object : never
 
 const readPaddle = (text: string): number => readInteger('PADDLE', text, 1, 1_000_000)
+/** The server checks the words, and its refusal lists the valid ones. */
+const readLaterWork = (text: string): LaterWork[] => text.split(',').map((word) => word.trim() as LaterWork)
 const unlessReconnecting = [
   '--unless-reconnecting',
   'refuse while online bidders are reconnecting after a failure; the default, except in a room-only section',
@@ -97,7 +102,13 @@ export function registerLotVerbs(program: Command, io: Io): Command {
     .description('run a lot as the auctioneer or a clerk; `auction cancel` withdraws a lot')
   const { act, verb } = makeBuilders(lot, io)
   verb('open <id>', 'call a lot of a live sale, or open a lot ahead of schedule').action(act('openLot'))
-  verb('reopen <id>', 'reopen a closed lot; this cancels its purchase').action(act('reopenLot'))
+  verb('reopen <id>', 'reopen a closed lot; this cancels its purchase')
+    .option(
+      '--override <work>',
+      'later work to undo too, as a refusal names it, such as collected,paid',
+      readLaterWork,
+    )
+    .action(act('reopenLot', (_words, _view, { override }) => (Array.isArray(override) ? { override } : {})))
   verb('ask <id> <amount>', 'set the asking bid').action(
     act('setAskingBid', ([amount = ''], { currency }) => ({ amount: readAmount(amount, currency) })),
   )
@@ -166,7 +177,7 @@ function registerClerkVerbs(lot: Command, io: Io): void {
         paddle: readPaddle(paddle),
         ...readBid(amount, view, options),
         belowReserve,
-        overrides: override,
+        overrides: override && true,
       })),
     )
   withTargetOptions(

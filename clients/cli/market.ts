@@ -10,8 +10,9 @@ import type { SubjectId } from '../../protocol/ids.ts'
 import { type Api, apiOf } from '../core/api/index.ts'
 import { quantityText, readQuantityOf } from './exchange-text.ts'
 import { type Io, printJson, printLine } from './io.ts'
+import { table } from './table.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
-import { plain, table } from './text.ts'
+import { plain } from './text.ts'
 import { readDuration, readInteger } from './values.ts'
 
 interface BookOptions extends TargetOptions {

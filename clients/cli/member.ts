@@ -5,8 +5,9 @@ import { describeProblem } from '../../protocol/operating/member-problems.ts'
 import type { MemberBody, MembersBody } from '../../protocol/operating/members.ts'
 import { apiOf } from '../core/api/index.ts'
 import { type Io, printJson, printLine } from './io.ts'
+import { table } from './table.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
-import { momentText, plain, table } from './text.ts'
+import { momentText, plain } from './text.ts'
 import { readDuration } from './values.ts'
 
 const afterRemoval = `It is refused from now on, and the members change their key by themselves. Its disk still has the

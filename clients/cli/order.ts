@@ -21,8 +21,8 @@ import {
   readWholeAccount,
   type SessionOption,
 } from './order-sessions.ts'
+import { table } from './table.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
-import { table } from './text.ts'
 import { readInteger } from './values.ts'
 import { noteStates } from './watch.ts'
 

@@ -11,8 +11,9 @@ import type { GuestFileOptions } from './guest-file.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
 import { ProgressLine } from './progress-line.ts'
 import { withFixOptions } from './row-fixes.ts'
+import { table } from './table.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
-import { clip, facts, plain, table } from './text.ts'
+import { clip, facts, plain } from './text.ts'
 import { readInteger, readSaleId } from './values.ts'
 
 interface SaleOptions extends TargetOptions {

@@ -10,12 +10,14 @@ import { readSmallFile } from '../../lib/runtime/bounded-file.ts'
 import { sha256 } from '../../lib/runtime/signatures.ts'
 import { readPolicy } from '../../protocol/ledger/checkpoint.ts'
 import { detailsOf, type OpenedEntry } from '../../protocol/ledger/entry.ts'
+import { maskEvent } from '../../protocol/ledger/masked-subjects.ts'
 import { ProofError } from '../../protocol/ledger/primitives.ts'
 import { listDescriptions, type Promised, readItem, versionOf } from '../../protocol/ledger/promised.ts'
 import type { VerifiedStatement } from '../../protocol/ledger/statement.ts'
 import { formatAmount } from './amounts.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
-import { plain, table } from './text.ts'
+import { table } from './table.ts'
+import { plain } from './text.ts'
 
 export function withKeyOption(command: Command): Command {
   return command.option(
@@ -55,7 +57,7 @@ export async function asProof<T>(what: string, work: () => Promise<T>): Promise<
 
 /** One line of a timeline. Amounts are as the ledger has them, in minor units. */
 export function timelineText({ event, fault, position }: OpenedEntry & { readonly fault?: string }): string {
-  const details = detailsOf(event).map(
+  const details = detailsOf(maskEvent(event)).map(
     ([name, value]) =>
       `${name}=${/\s/.test(String(value)) || typeof value === 'object' ? JSON.stringify(value) : value}`,
   )

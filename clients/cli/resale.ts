@@ -19,8 +19,9 @@ import { formatAmount, formatBid } from './amounts.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
 import { print } from './sale-shared.ts'
+import { table } from './table.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
-import { bidderText, clip, facts, momentText, plain, table } from './text.ts'
+import { bidderText, clip, facts, momentText, plain } from './text.ts'
 import { readAmount, readAuctionId, readDuration, readInteger, readSaleId } from './values.ts'
 
 interface Options extends TargetOptions {
@@ -272,7 +273,7 @@ async function holdLot(session: Session, id = ''): Promise<void> {
 }
 
 const whyNobody: Readonly<Record<NoSecondChance, string>> = {
-  no_other_bids: 'nobody else bid',
+  no_other_bids: 'no other bidder is on record',
   nobody_eligible: 'the other bidders are blocked, over their limit, or have had their chance',
   reserve_not_met: 'the other bids do not meet the reserve',
   sold_again: 'the lot has been sold or listed again',

@@ -7,9 +7,10 @@ import { indexWinners } from '../spreadsheets/catalogue/export-lots.ts'
 import { formatAmount } from './amounts.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
+import { table } from './table.ts'
 import { outputTable, type TableOutputOptions, withTableOutput } from './table-output.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
-import { bidderText, plain, table } from './text.ts'
+import { bidderText, plain } from './text.ts'
 import { readInteger, readSaleId } from './values.ts'
 
 interface PurchaseOptions extends TargetOptions {

@@ -25,8 +25,9 @@ import { registerSalePeopleVerbs, requireNotBarred } from './sale-people.ts'
 import { lotsOf, print, readSale } from './sale-shared.ts'
 import { readSaleTerms, type SaleOptions, withSaleOptions } from './sale-terms.ts'
 import { readSaleTimes, scheduleFacts } from './sale-times.ts'
+import { table } from './table.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
-import { clip, facts, plain, statusText, table } from './text.ts'
+import { clip, facts, plain, statusText } from './text.ts'
 import { readAmount, readInteger, readSaleId } from './values.ts'
 
 interface CreateOptions extends TargetOptions, SaleOptions {

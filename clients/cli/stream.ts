@@ -6,6 +6,7 @@
 import type { Command } from 'commander'
 import { asBidOn, type PricedLot } from '../../protocol/auctions/lot-prices.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
+import { maskEvent } from '../../protocol/ledger/masked-subjects.ts'
 import type { StreamEventBody } from '../../protocol/socket/server-frames.ts'
 import { firstCursor, readStreamName } from '../../protocol/socket/streams.ts'
 import type { FollowEvent } from '../core/index.ts'
@@ -122,7 +123,7 @@ class Printer {
     const at = momentText(event.serverTime)
     switch (event.type) {
       case 'act_done': {
-        const { act, actor, object, reason, role } = event
+        const { act, actor, object, reason, role } = maskEvent(event)
         const who = actor === undefined ? `the ${role}` : `${role} ${plain(actor)}`
         const what = `${plain(act)}${object === undefined ? '' : ` ${plain(object)}`}`
         return `${at}  ${who}: ${what}${reason === undefined ? '' : ` (${plain(reason)})`}`

@@ -1,6 +1,7 @@
 /** Tests the parsing and formatting of command-line values. */
 import { describe, expect, it } from 'vitest'
-import { clip, durationText, plain, table } from './text.ts'
+import { table } from './table.ts'
+import { clip, durationText, plain } from './text.ts'
 import { readAmount, readDuration, readIncrements, readMoment } from './values.ts'
 
 it("reads an amount with its currency's sign, and refuses another currency's", () => {

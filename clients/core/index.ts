@@ -17,7 +17,7 @@ export {
   formatAmount,
   parseAmount,
 } from './amounts.ts'
-export { type Codec, jsonCodec, msgpackCodec } from './connection/codec.ts'
+export { type Codec, jsonCodec } from './connection/codec.ts'
 export type { TokenSource } from './connection/tokens.ts'
 export { type WebSocketClass, webSocketTransport } from './connection/websocket-transport.ts'
 export { ClientError, type ClientErrorCode, ProblemError } from './errors.ts'

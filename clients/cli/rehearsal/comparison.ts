@@ -5,7 +5,8 @@
  */
 import { addCapped } from '../../../protocol/money.ts'
 import { formatAmount } from '../amounts.ts'
-import { clip, plain, table } from '../text.ts'
+import { table } from '../table.ts'
+import { clip, plain } from '../text.ts'
 import type { AuctionResult } from './rehearsal.ts'
 
 export function comparisonOf(results: readonly AuctionResult[]) {

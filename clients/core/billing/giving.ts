@@ -42,15 +42,16 @@ export function getProgress(http: Http, saleId: string): Promise<ProgressBody> {
   return callRoute(http, 'GET /sales/:id/progress', { id: saleId })
 }
 
-/** Creates an appeal, or replaces the one with this id. */
+/** Creates an appeal, or replaces the one with this id. Pass the same key when retrying a creation. */
 export function saveAppeal(
   http: Http,
   saleId: string,
   request: AppealRequest,
   id?: string,
+  key?: RequestId,
 ): Promise<AppealBody> {
   return id === undefined
-    ? callRoute(http, 'POST /sales/:id/appeals', { id: saleId, body: request })
+    ? callRoute(http, 'POST /sales/:id/appeals', { id: saleId, body: request, idempotencyKey: key })
     : callRoute(http, 'PUT /sales/:id/appeals/:appealId', { id: saleId, appealId: id, body: request })
 }
 
@@ -59,15 +60,16 @@ export function removeAppeal(http: Http, saleId: string, id: string): Promise<vo
   return callRoute(http, 'DELETE /sales/:id/appeals/:appealId', { id: saleId, appealId: id })
 }
 
-/** Creates a fixed-price item, or replaces the one with this id. */
+/** Creates a fixed-price item, or replaces the one with this id. Pass the same key when retrying a creation. */
 export function saveItem(
   http: Http,
   saleId: string,
   request: SaleItemRequest,
   id?: string,
+  key?: RequestId,
 ): Promise<SaleItemBody> {
   return id === undefined
-    ? callRoute(http, 'POST /sales/:id/items', { id: saleId, body: request })
+    ? callRoute(http, 'POST /sales/:id/items', { id: saleId, body: request, idempotencyKey: key })
     : callRoute(http, 'PUT /sales/:id/items/:itemId', { id: saleId, itemId: id, body: request })
 }
 

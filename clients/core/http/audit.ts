@@ -7,13 +7,15 @@
 import type { AuditBody, LedgerBody } from '../../../protocol/ledger/answers.ts'
 import { BundleWriter, bundleHeader } from '../../../protocol/ledger/bundle.ts'
 import { readPolicy, verifyCheckpoint } from '../../../protocol/ledger/checkpoint.ts'
-import { type Entry, type OpenedEntry, openEntry, verifyEntry } from '../../../protocol/ledger/entry.ts'
+import { type Entry, EntryVerifier, type OpenedEntry, openEntry } from '../../../protocol/ledger/entry.ts'
 import type { TreeHead } from '../../../protocol/ledger/merkle.ts'
 import { type Primitives, ProofError, type Sha256 } from '../../../protocol/ledger/primitives.ts'
 import { callRoute } from '../api/call.ts'
 import type { HouseHttp } from './http.ts'
 
 const pageEntries = 200
+/** Few lots have more events, so most take one request. */
+const auditPageEntries = 500
 
 export interface AuditLine extends OpenedEntry {
   readonly group: number
@@ -37,56 +39,90 @@ export interface AuditOptions {
    * server.
    */
   readonly policy?: string | undefined
-  /** Called before each page with the number of lines so far. Return false to stop. */
+  /** Called after each page with the number of lines so far. Return false to stop. */
   readonly goesOn?: (count: number) => boolean
+}
+
+export interface SignedLedger {
+  readonly ledger: LedgerBody
+  /** The verified checkpoint of each group. */
+  readonly heads: readonly TreeHead[]
+}
+
+/** Entries whose proofs nobody has checked yet. */
+export interface AuditPage {
+  readonly group: number
+  readonly entries: readonly Entry[]
 }
 
 /**
  * Rejects with `ProofError` if a checkpoint's signatures do not satisfy the policy, or with the errors of
  * `HouseHttp`.
  */
-export async function auditOf(http: HouseHttp, id: string, options: AuditOptions): Promise<Audit> {
-  const { crypto, goesOn = () => true } = options
+export async function readSignedLedger(
+  http: HouseHttp,
+  { crypto, policy: trusted }: Pick<AuditOptions, 'crypto' | 'policy'>,
+): Promise<SignedLedger> {
   const ledger = await callRoute(http, 'GET /ledger')
-  const policy = readPolicy(crypto.sha256, options.policy ?? ledger.policy)
+  const policy = readPolicy(crypto.sha256, trusted ?? ledger.policy)
   const heads = await Promise.all(
     ledger.groups.map(({ checkpoint }) => verifyCheckpoint(crypto, policy, checkpoint)),
   )
+  return { ledger, heads }
+}
+
+/** Yields the entries of an id and of its related ids. An entry can be on several pages. */
+export async function* readAuditPages(
+  http: HouseHttp,
+  id: string,
+  heads: readonly TreeHead[],
+): AsyncGenerator<AuditPage> {
+  // Related ids are added to this map during the loop, so they are visited too.
+  const wanted = new Map<string, string | undefined>([[id, undefined]])
+  for (const [name, bidder] of wanted)
+    for (const [group, head] of heads.entries())
+      for (let after: number | undefined = 0; after !== undefined; ) {
+        const query = { size: head.size, after, bidder, limit: auditPageEntries }
+        const page: AuditBody = await callRoute(http, 'GET /ledger/:group/audit/:id', {
+          group,
+          id: name,
+          query,
+        })
+        yield { group, entries: page.entries }
+        for (const one of page.related) wanted.set(one.id, one.bidder)
+        after = page.next
+      }
+}
+
+/** Rejects like `readSignedLedger`. */
+export async function auditOf(http: HouseHttp, id: string, options: AuditOptions): Promise<Audit> {
+  const { crypto, goesOn = () => true } = options
+  const { heads, ledger } = await readSignedLedger(http, options)
+  const verifiers = heads.map((head) => new EntryVerifier(crypto.sha256, head))
   const lines = new Map<string, AuditLine>()
   const ended = (isWhole: boolean): Audit => ({
     ledger,
     isWhole,
     lines: [...lines.values()].sort(heads.length > 1 ? byStamp : byPlace),
   })
-  // Related ids are added to this map during the loop, so they are visited too.
-  const wanted = new Map<string, string | undefined>([[id, undefined]])
-  for (const [name, bidder] of wanted)
-    for (const [group, head] of heads.entries())
-      for (let after: number | undefined = 0; after !== undefined; ) {
-        if (!goesOn(lines.size)) return ended(false)
-        const query = { size: head.size, after, bidder, limit: pageEntries }
-        const page: AuditBody = await callRoute(http, 'GET /ledger/:group/audit/:id', {
-          group,
-          id: name,
-          query,
-        })
-        for (const entry of page.entries)
-          lines.set(`${group}/${entry.index}`, { group, entry, ...checked(crypto.sha256, head, entry) })
-        for (const one of page.related) wanted.set(one.id, one.bidder)
-        after = page.next
-      }
+  for await (const { entries, group } of readAuditPages(http, id, heads)) {
+    for (const entry of entries)
+      lines.set(`${group}/${entry.index}`, checkEntry(verifiers[group] as EntryVerifier, group, entry))
+    if (!goesOn(lines.size)) return ended(false)
+  }
   return ended(true)
 }
 
 const byPlace = (a: AuditLine, b: AuditLine): number => a.group - b.group || a.entry.index - b.entry.index
 const byStamp = (a: AuditLine, b: AuditLine): number => a.event.atMs - b.event.atMs || byPlace(a, b)
 
-function checked(sha256: Sha256, head: TreeHead, entry: Entry): OpenedEntry & Pick<AuditLine, 'fault'> {
+export function checkEntry(verifier: EntryVerifier, group: number, entry: Entry): AuditLine {
   try {
-    return verifyEntry(sha256, head, entry)
+    return { group, entry, ...verifier.verify(entry) }
   } catch (error) {
     if (!(error instanceof ProofError)) throw error
-    return { ...openEntry(sha256, { leaf: entry.leaf, secrets: [] }), fault: error.message }
+    const opened = openEntry(verifier.sha256, { leaf: entry.leaf, secrets: [] })
+    return { group, entry, ...opened, fault: error.message }
   }
 }
 
@@ -110,7 +146,7 @@ export async function buyerDataOf(http: HouseHttp, id: string) {
   const buyer = await callRoute(http, 'GET /buyers/:id/export', { id })
   const events: unknown[] = []
   for (let after = '0'; ; ) {
-    const page = await http.stream(`account/${id}`, { after, limit: pageEntries })
+    const page = await http.stream(`account/${buyer.id}`, { after, limit: pageEntries })
     events.push(...page.events)
     if (page.events.length < pageEntries) return { ...buyer, events }
     after = page.next

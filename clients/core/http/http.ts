@@ -68,6 +68,7 @@ import type {
 import type { CatalogueBody, StaffTermsBody } from '../../../protocol/sales/catalogue-answers.ts'
 import type { LotBatchBody } from '../../../protocol/sales/lot-batch.ts'
 import type {
+  BlockBody,
   BlocksBody,
   DepositsBody,
   LotsBody,
@@ -175,7 +176,7 @@ export class HouseHttp extends HttpRequester {
     })
   }
 
-  /** Removes a buyer. Also succeeds if the buyer does not exist. */
+  /** Removes a buyer. It also succeeds for an unknown id, but not for an address or a name that matches nobody. */
   async removeBuyer(buyerId: SubjectId): Promise<void> {
     await callRoute(this, 'DELETE /buyers/:id', { id: buyerId })
   }
@@ -336,7 +337,7 @@ export class HouseHttp extends HttpRequester {
   }
 
   /** Blocks a bidder from all sales and auctions, or lifts the block. */
-  blockBidder(wanted: HttpRequestOf<'blockBidder'>): Promise<object> {
+  blockBidder(wanted: HttpRequestOf<'blockBidder'>): Promise<BlockBody> {
     return callRoute(this, 'POST /blocks', { body: wanted })
   }
 

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { WebSocket } from 'ws'
 import { systemClock } from '../../../lib/runtime/clock.ts'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import { laterWorkKinds } from '../../../protocol/sales/later-work.ts'
 import { type Answer, TestHouse } from '../../../server/testing/test-server.ts'
 import { freePort } from '../../../tests/support/ports.ts'
 import {
@@ -123,7 +124,7 @@ const steps = {
     asStaff(`/sales/${saleId}/paddles/swap`, { paddle, withPaddle: (paddle % 3) + 1 }),
   close: ({ id }: Scene) => asStaff(`/auctions/${id}/close`),
   cancel: ({ id }: Scene) => asStaff(`/auctions/${id}/cancel`),
-  reopen: ({ id }: Scene) => asStaff(`/auctions/${id}/reopen`),
+  reopen: ({ id }: Scene) => asStaff(`/auctions/${id}/reopen`, { override: laterWorkKinds }),
   paper: ({ amount, id, paddle }: Scene) =>
     asStaff(`/auctions/${id}/paper-result`, { paddle, amount, belowReserve: true, overrides: true }),
   reprice: (scene: Scene) => changePurchase(scene, 'correction', { price: scene.amount }),

@@ -2,6 +2,7 @@
  * The report of actions by operators, sellers and the server, with their reasons. It has one row for every
  * audit event in the `house` stream. Source: docs/guides/reports.md.
  */
+import { maskSubject } from '../../../protocol/ledger/masked-subjects.ts'
 import { columnsOf, type Report } from '../report.ts'
 
 export const acts: Report<'acts'> = {
@@ -17,5 +18,13 @@ export const acts: Report<'acts'> = {
     request: 'text',
     reason: 'text',
   }),
-  rowOf: (one) => [one.time, one.act, one.object, one.role, one.actor, one.request, one.reason],
+  rowOf: (one) => [
+    one.time,
+    one.act,
+    one.object && maskSubject(one.object),
+    one.role,
+    one.actor,
+    one.request,
+    one.reason,
+  ],
 }

@@ -4,6 +4,7 @@
  * The group and position identify the event, so that its proof can be fetched from the ledger.
  * Source: docs/guides/reports.md.
  */
+import { maskSubject } from '../../../protocol/ledger/masked-subjects.ts'
 import { columnsOf, type Report } from '../report.ts'
 
 export const audit: Report<'acts'> = {
@@ -26,7 +27,7 @@ export const audit: Report<'acts'> = {
     one.group,
     one.position,
     one.act,
-    one.object,
+    one.object && maskSubject(one.object),
     one.role,
     one.actor,
     one.request,

@@ -20,6 +20,7 @@ export const sales: Report<'sales'> = {
     quantity: 'integer',
     currency: 'text',
     hammer_price: 'decimal',
+    title: 'text',
   }),
   rowOf: (one) => [
     one.time,
@@ -30,5 +31,6 @@ export const sales: Report<'sales'> = {
     one.quantity,
     one.currency,
     decimalOf(one.what === 'undone' ? 0 - one.hammerPrice : one.hammerPrice, one.currency),
+    one.title,
   ],
 }

@@ -17,6 +17,13 @@ const saveAsUtf8 = 'name its character set, or save the file as "CSV UTF-8" or a
 const accentedMin = 5
 const accentedMax = 12
 
+/** Text in another character set can be valid UTF-8 by chance, but it then hardly ever reads like one of these. */
+const signsOfUtf8 = [
+  /[À-à]|[A-Za-z][á-ÿ©®»ºª\u00A0]|[á-ÿ¡¿«][A-Za-z]|[a-z][Ā-ž]|[Ā-ž][a-z]/,
+  /[\u2010-\u2122\u{1F300}-\u{1FAFF}]|£ ?\d|\d ?[£°²¼½¾]/u,
+  /[а-я]{3}|[α-ω]{3}|[א-ת]{3}|[ا-ي]{3}|[\u3040-\u9FFF\uAC00-\uD7A3]{2}/,
+]
+
 async function detectEncoding(bytes: Uint8Array): Promise<string> {
   // The detector's models are large, so they load only for a file that needs them.
   const { chardet } = await import('jschardet')
@@ -51,13 +58,30 @@ function pickAccented(text: string): string[] {
   return [...fields]
 }
 
+const findLine = (text: string, at: number): number => text.slice(0, at).split(/\r\n?|\n/).length
+
+/** The detector chooses one character set for the whole file, which would garble any cells that are in UTF-8. */
+function checkUnmixed(bytes: Uint8Array): void {
+  const text: string = new TextDecoder('utf-8').decode(bytes)
+  const other = text.indexOf('\uFFFD')
+  if (other === -1) return
+
+  for (const { 0: value, index } of text.matchAll(/[^\r\n,;\t]+/g)) {
+    if (value.includes('\uFFFD') || !signsOfUtf8.some((sign) => sign.test(value))) continue
+    const row = findLine(text, index)
+    const cause = `looks like UTF-8, but line ${findLine(text, other)} has text in another character set`
+    const advice = 'save all rows in one character set, or name the set if the file has only one'
+    throw new TableError('encoding', `line ${row}: ${quote(value)} ${cause}: ${advice}`, { row, value })
+  }
+}
+
 function checkText(text: string, encoding: string): void {
   if (text.includes('\0'))
     throw new TableError('unsupported_format', 'the file is not a table: save it as .xlsx or CSV')
 
   const lost = text.indexOf('\uFFFD')
   if (lost === -1) return
-  const row = text.slice(0, lost).split(/\r\n?|\n/).length
+  const row = findLine(text, lost)
   const value = readAround(text, lost)
   const cause = `is not ${encoding} text, or lost a character in an earlier conversion`
   throw new TableError('encoding', `line ${row}: ${quote(value)} ${cause}: ${saveAsUtf8}`, { row, value })
@@ -71,6 +95,7 @@ export async function decodeTable(bytes: Uint8Array, named?: string): Promise<De
     throw new TableError('encoding', `${quote(label)} is not an encoding, such as utf-8 or windows-1252`)
 
   const text: string = new TextDecoder(encoding).decode(bytes)
+  if (named === undefined && !encoding.startsWith('utf-')) checkUnmixed(bytes)
   checkText(text, encoding)
 
   const accented = pickAccented(text)

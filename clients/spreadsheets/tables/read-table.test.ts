@@ -60,6 +60,48 @@ describe('CSV', () => {
     expect(table.notices[0]?.message).toContain(`${encoding}: "${title}"`)
   })
 
+  it.each([
+    'Café table',
+    'CAFÉ',
+    '¡Hola!',
+    'Child’s chair',
+    '£40 voucher',
+    'Dvořák',
+    'Старые часы',
+    '青花瓷',
+  ])(
+    'is refused if %s is in UTF-8 and another cell is not, unless a character set is named',
+    async (title) => {
+      const western = latin('Lot,Title\n1,Jarr\xF3n y l\xE1mpara de ara\xF1a\n')
+      const file = Buffer.concat([western, Buffer.from(`2,${title}\n`)])
+      await expect(read(file)).rejects.toMatchObject({
+        code: 'encoding',
+        message: expect.stringMatching(/^line \d: .*character set/),
+      })
+      const named = await read(file, { encoding: 'windows-1252' })
+      expect(grid(named)[0]).toEqual([2, '1', 'Jarrón y lámpara de araña'])
+    },
+  )
+
+  it.each([
+    ['gb18030', 'c7e5b4fac7e0bba8b4c9bba8c6bfd2bbb6d4a3acb1a3b4e6cdeabac3', '33c2a5', '3楼'],
+    ['shift_jis', '8d5d8ccb8e9e91e382cc8cc382a28e9e8c7682c689d4957282c582b7', 'c3b1', 'ﾃｱ'],
+    ['windows-1251', 'd1f2e0f0e8ededfbe520f7e0f1fb20e820eaf0e5f1ebee', 'cdb3', 'Ні'],
+    ['windows-1252', '4a617272f36e2079206ce16d7061726120646520617261f161', '434146c99253', 'CAFÉ’S'],
+  ])('is read as %s although a cell is valid UTF-8 by chance', async (_, usual, rare, title) => {
+    const rows = [usual, usual, rare].flatMap((hex) => [latin('\n1,'), Buffer.from(hex, 'hex')])
+    const table = await read(Buffer.concat([latin('Lot,Title'), ...rows]))
+    expect(grid(table)[2]).toEqual([4, '1', title])
+  })
+
+  it('says to name the character set if a cell only looks like UTF-8', async () => {
+    const vases = 'c7e5b4fac7e0bba8b4c9bba8c6bfd2bbb6d4a3acb1a3b4e6cdeabac3'
+    const rows = [vases, vases, '4b69747479c3a8'].flatMap((hex) => [latin('\n1,'), Buffer.from(hex, 'hex')])
+    const file = Buffer.concat([latin('Lot,Title'), ...rows])
+    await expect(read(file)).rejects.toThrow('name the set')
+    expect(grid(await read(file, { encoding: 'gb18030' }))[2]).toEqual([4, '1', 'Kitty猫'])
+  })
+
   it('follows a byte-order mark, then a named character set, and refuses what that cannot read', async () => {
     const mac = latin('Lot,Title\n1,Jos\x8E\n')
     expect(grid(await read(mac, { encoding: 'macintosh' }))).toEqual([[2, '1', 'José']])

@@ -1,0 +1,74 @@
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { systemClock } from '../../lib/runtime/clock.ts'
+import { TestHouse } from '../../server/testing/test-server.ts'
+import { startVerb } from './testing/harness.ts'
+
+let house: TestHouse
+beforeAll(async () => {
+  house = await TestHouse.open({ clock: systemClock })
+})
+afterAll(() => house.close())
+
+const run = (argv: string[], answer?: string) =>
+  startVerb(
+    [...argv, '--token', house.operatorToken, '--url', house.server.url],
+    {},
+    answer === undefined ? undefined : async () => answer,
+  ).ended
+
+const listBlocked = async () =>
+  (await house.call(house.operatorToken, 'listBlocked')).blocked.map((one) => one.bidderId)
+
+test('NAMED5 the commands say whom an address matched, and what an erasure leaves', async () => {
+  const operator = house.operatorToken
+  const email = 'ada@example.org'
+  const { id, token } = await house.call(undefined, 'registerBuyer', { body: { name: 'Ada', email } })
+  const sale = await house.call(operator, 'createSale', { body: { title: 'Rugs' } })
+  await house.ask(`/sales/${sale.id}/paddle`, { token, body: {} })
+  const line = { bidderId: id, kind: 'shipping', description: 'Transport', amount: 500 }
+  await house.ask(`/sales/${sale.id}/invoice-lines`, { token: operator, body: line })
+  await house.ask(`/sales/${sale.id}/invoices`, { token: operator, body: {} })
+
+  expect((await run(['buyer', 'block', email])).stdout).toBe(`blocked Ada (${id}) in all sales\n`)
+  expect((await run(['revoke', '--subject', email])).stdout).toBe(`revoked the tokens of Ada (${id})\n`)
+  expect(JSON.parse((await run(['buyer', 'export', email])).stdout)).toMatchObject({ id, name: 'Ada' })
+
+  const [removed, invoices, unpaid] = (await run(['buyer', 'remove', email])).stdout.split('\n')
+  expect(removed).toBe(`removed Ada (${id})`)
+  expect(invoices).toMatch(/keep the name and postal address until 20\d\d-/)
+  expect(unpaid).toContain('until nothing is unpaid')
+
+  expect(await run(['buyer', 'finish-erasure', email])).toMatchObject({ code: 0 })
+  expect((await house.call(operator, 'listErasures')).erasures).toEqual([])
+})
+
+test('NAMED5 an address that matches nobody is blocked only on request, and is never erased', async () => {
+  for (const argv of [
+    ['buyer', 'block'],
+    ['buyer', 'unblock'],
+    ['buyer', 'remove'],
+    ['buyer', 'export'],
+    ['revoke', '--subject'],
+  ])
+    expect(await run([...argv, 'no@example.org']), argv.join(' ')).toMatchObject({ code: 1, stdout: '' })
+  expect(await run(['buyer', 'remove', 'mistyped'])).toMatchObject({ code: 1, stdout: '' })
+  expect(await run(['buyer', 'block', 'no@example.org'], 'n')).toMatchObject({ code: 1 })
+  expect(await listBlocked()).not.toContain('no@example.org')
+
+  await run(['buyer', 'block', 'asked@example.org'], 'y')
+  await run(['buyer', 'block', 'told@example.org', '--as-id'])
+  await house.call(undefined, 'registerBuyer', { body: { name: 'Plain Jane' } })
+  expect((await run(['buyer', 'block', 'plain'])).stderr).toMatch(/as an id.*Plain Jane/)
+  expect(await listBlocked()).toEqual(
+    expect.arrayContaining(['asked@example.org', 'told@example.org', 'plain']),
+  )
+})
+
+test('NAMED5 --as-id blocks the id, and not the person who has it as an address', async () => {
+  const email = 'shared@example.org'
+  const { id } = await house.call(undefined, 'registerBuyer', { body: { name: 'Bo', email } })
+
+  await run(['buyer', 'block', email, '--as-id'])
+  expect(await listBlocked()).toContain(email)
+  expect(await listBlocked()).not.toContain(id)
+})
