@@ -20,6 +20,7 @@ import { durableStore, localStore } from './base/storage.ts'
 import { language, t } from './base/text.ts'
 import { askTwice, declineQuestions } from './base/ui/confirm.tsx'
 import { askToDiscard, unsavedForms } from './base/unsaved.ts'
+import { takeDroppedBid } from './lot/held-bid.ts'
 import { revealElsewhere } from './lot/reveal-elsewhere.ts'
 import { toast } from './notices/toasts.tsx'
 import { mayBeFromCache, prepareForFailover, recallAddresses } from './preload.ts'
@@ -251,6 +252,7 @@ await waitForNextTask()
 showFrame()
 await waitForNextTask()
 render()
+if (takeDroppedBid()) toast(t`Your bid was not placed`, 'bad')
 document.getElementById('not-started')?.remove()
 if (new URLSearchParams(location.search).has('state'))
   void import('./account/sign-in.ts').then(({ finishOidc }) => finishOidc(app()))

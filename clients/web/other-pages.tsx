@@ -70,7 +70,7 @@ export async function loadOtherPage(
       return <OrderPage id={route.id} />
     }
     case 'audit': {
-      const { AuditPage } = await import('./proofs/audit-page.tsx')
+      const { AuditPage } = await import('./office/audit/audit-page.tsx')
       return addOfficeMenu('audit', <AuditPage id={route.id} />)
     }
     case 'receipt': {

@@ -79,9 +79,7 @@ function Notices({
     <section class="notice-stack" aria-label={t`Notices`} hidden={page === 'room'}>
       {hasEnded && <SessionEnded isOnAccountPage={page === 'account'} />}
       {sent && <SentBidList bids={sent} />}
-      {tracker && (
-        <FollowedLots tracker={tracker} hasFollowed={hasFollowed} hidesStandings={page === 'bids'} />
-      )}
+      {tracker && <FollowedLots tracker={tracker} hasFollowed={hasFollowed} page={page} />}
     </section>
   )
 }
@@ -95,7 +93,7 @@ function useNoticePlaces(isNeeded: boolean): void {
 }
 
 interface FollowedLotsProps {
-  readonly hidesStandings: boolean
+  readonly page: Route['page']
   readonly tracker: BidNotices
   /** Set here, once the guest has bid on a lot or watches one. */
   readonly hasFollowed: Signal<boolean>

@@ -25,6 +25,7 @@ import { dropPush, readPush, startPush, stopPush } from './push.ts'
 import { requestCode } from './request-code.ts'
 import { TextSwitch } from './text-alerts.tsx'
 import { Webhooks } from './webhooks.tsx'
+import { WhatStays } from './what-stays.tsx'
 
 interface SettingsProps {
   readonly buyer: BuyerProfileBody
@@ -226,8 +227,9 @@ export function DataPanel({ id }: { readonly id: SubjectId }): JSX.Element {
       {isAsking.value && (
         <Dialog title={t`Erase your account?`} onClose={toggle}>
           <p>{t`Your name, contact details and watch list are erased, and you get no more messages. You cannot undo this or sign in again.`}</p>
-          <p>{t`Your bids still stand, and stay on record without your name. If you have an unpaid purchase, the organisers keep the details that they need until it is settled.`}</p>
-          <Form submit={t`Erase permanently`} onSubmit={erase} />
+          <WhatStays personId={id}>
+            <Form submit={t`Erase permanently`} onSubmit={erase} />
+          </WhatStays>
         </Dialog>
       )}
     </section>

@@ -8,6 +8,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { callRoute } from '../../core/api/call.ts'
+import type { HouseHttp } from '../../core/index.ts'
 import { localStore } from '../base/storage.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
@@ -45,20 +46,23 @@ interface QuestionProps {
   readonly onEnd: (isAnswered: boolean) => void
 }
 
+async function readReach(http: HouseHttp, id: string) {
+  const reach = await callRoute(http, 'GET /buyers/:id/reach', { id })
+  const needsProfile = reach.isRegistered && reach.offers.length > 0
+  const profile = needsProfile ? await callRoute(http, 'GET /buyers/:id', { id }) : undefined
+  return { ...reach, hasAddress: profile?.email !== undefined }
+}
+
 function Question({ buyerId, onEnd, onShow }: QuestionProps): JSX.Element | null {
   const app = useApp()
   const box = useRef<HTMLElement>(null)
-  const { data: reach, error } = useLive(
-    (http) => callRoute(http, 'GET /buyers/:id/reach', { id: buyerId }),
-    [],
-    { waitsForSocket: true },
-  )
+  const { data: reach, error } = useLive((http) => readReach(http, buyerId), [], { waitsForSocket: true })
   const offers = reach?.offers.filter((offer) => offer !== 'push' || 'PushManager' in window) ?? []
   const isKnown = (reach ?? error) !== undefined
   const isAsking = offers.length > 0
 
   useLayoutEffect(() => {
-    if (box.current !== null && bringIntoView(box.current)) onShow()
+    if (box.current !== null && bringIntoView(box.current, reach?.hasAddress === true)) onShow()
     if (!isAsking && isKnown) onEnd(reach?.channel !== undefined)
   }, [isAsking, isKnown])
 
@@ -82,12 +86,12 @@ function Question({ buyerId, onEnd, onShow }: QuestionProps): JSX.Element | null
 
 /**
  * On a phone, the place under the bid form is often off the screen. The prompt then lies on the lot's picture, if that has room.
- * Returns false if the reader may not see it.
+ * A guest who has given an address has answered once already, and keeps their view of the picture. Returns false if the reader may not see it.
  */
-function bringIntoView(prompt: HTMLElement): boolean {
+function bringIntoView(prompt: HTMLElement, hasAddress: boolean): boolean {
   const isInView = (): boolean => prompt.getBoundingClientRect().bottom <= innerHeight - bidBarHeight
   const picture = document.querySelector('.lot-page > .lot-images')?.getBoundingClientRect()
   const room = picture ? picture.bottom - Math.max(picture.top, mastheadHeight) : 0
-  if (!isInView() && room > prompt.offsetHeight) prompt.dataset['onPicture'] = ''
+  if (!hasAddress && !isInView() && room > prompt.offsetHeight) prompt.dataset['onPicture'] = ''
   return isInView()
 }

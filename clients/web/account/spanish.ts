@@ -63,8 +63,16 @@ export const spanish: Readonly<Record<string, string>> = {
   'You have not confirmed {0}. If that address is wrong, you will need a member of staff to sign in again. Sign out?':
     'No has confirmado {0}. Si ese correo es incorrecto, necesitarás la ayuda del personal para volver a entrar. ¿Quieres salir?',
   'Your account has been erased.': 'Tu cuenta se ha borrado.',
-  'Your bids still stand, and stay on record without your name. If you have an unpaid purchase, the organisers keep the details that they need until it is settled.':
-    'Tus pujas siguen en pie y quedan registradas sin tu nombre. Si tienes una compra sin pagar, la organización conserva los datos necesarios hasta que se liquide.',
+  'Bids still stand, and stay on record without a name.':
+    'Las pujas siguen en pie y quedan registradas sin nombre.',
+  'An invoice keeps the name and postal address for the legal period, and loses the e-mail address and phone number.':
+    'Una factura conserva el nombre y la dirección postal durante el plazo legal, y pierde el correo y el teléfono.',
+  'Issued invoices keep the name and postal address until {0}, and lose the e-mail address and phone number.':
+    'Las facturas emitidas conservan el nombre y la dirección postal hasta el {0}, y pierden el correo y el teléfono.',
+  'Something is still unpaid or undelivered, so the organisers keep the name and contact details until it is settled.':
+    'Queda algo por pagar o entregar, así que los organizadores conservan el nombre y los datos de contacto hasta que se resuelva.',
+  'If a bid still wins, the organisers keep the name and contact details until the purchase is settled.':
+    'Si una puja aún gana, los organizadores conservan el nombre y los datos de contacto hasta que se liquide la compra.',
   'Your data': 'Tus datos',
   'Your e-mail address is confirmed.': 'Tu correo está confirmado.',
   'Your name, contact details and watch list are erased, and you get no more messages. You cannot undo this or sign in again.':

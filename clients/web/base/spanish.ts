@@ -248,6 +248,8 @@ export const spanish: Readonly<Record<string, string>> = {
   Extended: 'Prolongada',
   'Extended {0} times': 'Prolongada {0} veces',
   'Extended by five minutes.': 'Se añadieron cinco minutos.',
+  'Your earlier press had already added five minutes. Press again to add five more.':
+    'Tu intento anterior ya había añadido cinco minutos. Pulsa de nuevo para añadir otros cinco.',
   'Extended after an interruption on our side, so that everybody has time to bid':
     'Prolongada tras una interrupción del servicio, para que todos tengan tiempo de pujar',
   'After an interruption, online bidders are reconnecting or retrying.':
@@ -519,6 +521,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Revealing bids': 'Revelando pujas',
   Revoke: 'Revocar',
   'Revoke access': 'Revocar el acceso',
+  'More than one person matches.': 'Coincide más de una persona.',
   'Revoke all links and tokens of {0}?': '¿Revocar todos los enlaces y tokens de {0}?',
   Role: 'Rol',
   'Rows: {0} · {1} MB': 'Filas: {0} · {1} MB',

@@ -84,6 +84,7 @@ export const sentences: Readonly<Record<ProblemCode | FrameErrorCode, string>> =
   role_missing: t`Your account does not have permission to do this.`,
   registration_closed: t`Registration is closed. Please contact the auction house for an account.`,
   likely_duplicate: t`This person may already be registered.`,
+  several_match: t`More than one person matches.`,
   not_found: t`We could not find what you are looking for.`,
   cursor_unknown: t`The site was restored from a backup. Please reload the page.`,
   history_removed: t`This auction has been archived, and its history is no longer available.`,

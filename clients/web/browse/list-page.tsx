@@ -28,7 +28,12 @@ const requestsPerStep = 8
 
 /** The queries whose lots make up a list, in its order. No single query has all lots that have not ended. */
 function listQueries(filter: ListFilter): readonly AuctionsQuery[] {
-  const query: AuctionsQuery = { ...filter, item: 'picture', limit: pageSize }
+  // A search needs the descriptions, to rank its lots as the server does.
+  const query: AuctionsQuery = {
+    ...filter,
+    ...(filter.q === undefined && { item: 'picture' }),
+    limit: pageSize,
+  }
   if (filter.status === 'open')
     return [
       { ...query, order: 'closing' },
@@ -43,13 +48,17 @@ interface Listing {
   readonly hasMore: boolean
 }
 
-/** Each press of "Show more" adds a step. */
+/** Each press of "Show more" adds a step. A search takes its steps in every query, because each has its best matches first. */
 async function readAuctions(http: HouseHttp, filter: ListFilter, stepCount: number): Promise<Listing> {
   // Pages change one at a time, so an auction can be on two of them for a moment.
   const auctions = new Map<string, AuctionView>()
   let steps = 0
   let emptyPages = 0
+  let hasMore = false
   for (const query of listQueries(filter)) {
+    if (filter.q !== undefined) steps = 0
+    else if (hasMore) break
+
     let page = await http.auctions(query)
     for (;;) {
       for (const auction of page.auctions) auctions.set(auction.id, auction)
@@ -58,11 +67,14 @@ async function readAuctions(http: HouseHttp, filter: ListFilter, stepCount: numb
       // A search scans a limited number of auctions per page, so an empty page may not be the last.
       emptyPages = page.auctions.length > 0 ? 0 : emptyPages + 1
       if (emptyPages === 0 || (query.order === 'newest' && emptyPages % requestsPerStep === 0)) steps += 1
-      if (steps === stepCount) return { auctions: [...auctions.values()], hasMore: true }
+      if (steps === stepCount) {
+        hasMore = true
+        break
+      }
       page = await http.auctions({ ...query, after: page.next })
     }
   }
-  return { auctions: [...auctions.values()], hasMore: false }
+  return { auctions: [...auctions.values()], hasMore }
 }
 
 /** Asks for a cancelled auction beside the tags, because bids do not change that one. */

@@ -31,7 +31,8 @@ import {
   lotToOpen,
   needsPaddle,
 } from '../staff/desk-model.ts'
-import { explainRefusal, explainReopening, explainUnavailable, nameBidder } from '../staff/desk-words.ts'
+import { explainRefusal, explainUnavailable, nameBidder } from '../staff/desk-words.ts'
+import { reopenLot } from '../staff/reopen-lot.ts'
 import type { Rostrum } from '../staff/rostrum.ts'
 
 const minuteMs = 60_000
@@ -258,17 +259,23 @@ export class Clerk {
           throw new InputError(t`The leading bid is binding. Press H to sell, or U to retract it.`)
         })
       case 'undo':
-        return this.#send(
-          isEnded(lot)
-            ? apiOf(http).reopenLot({ id }).catch(explainReopening)
-            : apiOf(http).retractBid({ id, body: { expect } }),
-        )
+        return isEnded(lot) ? this.#reopen(lot) : this.#send(apiOf(http).retractBid({ id, body: { expect } }))
       case 'extend':
         return this.#send(http.extend(id, { byMs: minuteMs, expect: { closesAt } }), price)
       case 'pause':
       case 'resume':
         return this.#send(http.manage(id, act), price)
     }
+  }
+
+  async #reopen(lot: AuctionView): Promise<Outcome> {
+    this.#clear()
+    const mayOverride = this.#rostrum.sale?.permissions?.includes('purchases.correct') === true
+    const reopened = await reopenLot(
+      { http: this.#http, ask: this.#confirm, mayOverride, isAtDesk: true },
+      lot,
+    )
+    return reopened === undefined ? { lot, surprise: '' } : this.#send(Promise.resolve(reopened))
   }
 
   /** Ends a lot that would close by the clock. The desk stays on it, although other lots are open. */

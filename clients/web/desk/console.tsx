@@ -225,6 +225,10 @@ function Figures({
   // The details arrive after the price, and must not label it with the source of an earlier bid.
   const isCurrent = desk?.auction.price === price && desk.auction.highBidder === highBidder
   const source = isNamed ? isCurrent && desk.current?.source : highBidder
+  // A released cover bid has the source `absentee`, like the same bidder's own maximum.
+  const hasLine = desk?.writtenBids.some(
+    ({ kind, paddle }) => kind === 'telephone' && paddle === desk.current?.paddle,
+  )
   const via = viaWords[lot.purchase?.via ?? (lot.onPaper ? 'paper' : '')]
   const { label, amount } = describePrice(lot)
   const isAsking = status === 'open' || (isBiddingOpen(lot) && price !== null)
@@ -241,7 +245,7 @@ function Figures({
         <p class="desk-leader">
           {source && !via && (
             <span class="desk-source" data-source={source}>
-              {sourceWords[source]}
+              {source === 'absentee' && hasLine ? t`Absentee or cover bid` : sourceWords[source]}
             </span>
           )}
           {via && <span class="desk-source">{via}</span>}

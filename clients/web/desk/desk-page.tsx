@@ -34,7 +34,10 @@ export function DeskPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
   const sale = rostrum.sale
   // Only the sale's staff may read its paddles, so this request checks access.
   const access = useLive((http) => http.paddles(saleId, { limit: 1 }), [saleId])
-  const refusal = sale === null ? sentenceOf('sale_not_found') : access.data === undefined && access.error
+  const isOtherJob = sale?.permissions?.includes('desk.read') === false
+  const jobRefusal = isOtherJob && t`That page is not part of your job in this sale. Ask its manager.`
+  const refusal =
+    sale === null ? sentenceOf('sale_not_found') : jobRefusal || (access.data === undefined && access.error)
   useTitle(sale == null ? t`Desk` : `${t`Desk`}: ${sale.title}`)
   return (
     <section class="page desk-page">

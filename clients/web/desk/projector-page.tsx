@@ -1,14 +1,17 @@
 /** The screen for the room: the sale's total, the appeals, the lots without a bid, and a code to scan. */
 import { useSignal } from '@preact/signals'
+import { clamp } from 'es-toolkit'
 import type { JSX } from 'preact'
 import { useEffect } from 'preact/hooks'
 import type { SaleId } from '../../../protocol/ids.ts'
 import type { ProgressBody } from '../../../protocol/office/billing/giving.ts'
+import { isCalledOff } from '../../../protocol/sales/called-off.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
-import { getPapers, getProgress } from '../../core/billing/giving.ts'
+import { callRoute } from '../../core/api/call.ts'
+import { getGiving, getPapers, getProgress } from '../../core/billing/giving.ts'
 import { maySell } from '../base/identity.ts'
 import { shortMoney } from '../base/money-text.ts'
-import { isSaleroom, organisation } from '../base/organisation.ts'
+import { organisation } from '../base/organisation.ts'
 import { pictureAddress } from '../base/picture-address.ts'
 import { hashOf, houseUrlOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
@@ -67,12 +70,7 @@ function TotalsScreen({ saleId }: { readonly saleId: SaleId }): JSX.Element {
             )}
           </header>
           <Totals progress={data} />
-          <div class="projector-code">
-            <QrCode text={url} label={inviteToScan(data)} />
-            <strong>{inviteToScan(data)}</strong>
-            {sale?.sections && <NextClose sale={sale} />}
-            {sale?.closesAt !== undefined && !sale.sections && <SaleClose sale={sale} />}
-          </div>
+          <Invitation saleId={saleId} sale={sale} progress={data} url={url} />
           <LotsWithoutBids progress={data} />
         </section>
       )}
@@ -80,13 +78,60 @@ function TotalsScreen({ saleId }: { readonly saleId: SaleId }): JSX.Element {
   )
 }
 
-const inviteToScan = ({ appeals }: ProgressBody): string =>
-  isSaleroom() && !appeals.some(({ open }) => open) ? t`Scan to bid` : t`Scan to bid or give`
+interface InvitationProps {
+  readonly saleId: SaleId
+  readonly sale: SaleBody | undefined
+  readonly progress: ProgressBody
+  readonly url: string
+}
 
-function SaleClose({ sale }: { readonly sale: SaleBody }): JSX.Element | null {
-  const closesAt = sale.effectiveClosesAt ?? sale.closesAt
-  if (closesAt === undefined) return null
-  return <p>{sale.pausedAt ? t`Paused` : t`Bidding closes ${momentInWords(closesAt, sale.timeZone)}`}</p>
+const isBiddingOver = ({ lotCounts, lots }: ProgressBody): boolean =>
+  lots > 0 && lotCounts !== undefined && lotCounts.open + lotCounts.scheduled === 0
+
+function inviteToScan(takesBids: boolean, takesGifts: boolean): string {
+  if (takesBids) return takesGifts ? t`Scan to bid or give` : t`Scan to bid`
+  return takesGifts ? t`Scan to give` : t`Scan to see the sale`
+}
+
+/** The code to scan, with what guests can still do there. */
+function Invitation({ saleId, sale, progress, url }: InvitationProps): JSX.Element {
+  const giving = useLive((http) => getGiving(http, saleId), [saleId]).data
+  const summary = useLive(
+    async (http) =>
+      sale?.calledOff && (await callRoute(http, 'GET /sales/:id/index', { id: saleId })).summary,
+    [saleId, sale?.calledOff],
+  ).data
+
+  const ending = isCalledOff(sale, summary)
+    ? t`The sale is called off.`
+    : isBiddingOver(progress) && t`Bidding is over`
+  const takesGifts = giving?.donations === true || progress.appeals.some(({ open }) => open)
+  const words = inviteToScan(!ending, takesGifts)
+  return (
+    <div class="projector-code">
+      <QrCode text={url} label={words} />
+      <strong>{words}</strong>
+      {ending && <p>{ending}</p>}
+      {!ending && sale?.sections && <NextClose sale={sale} />}
+      {!ending && sale && !sale.sections && <SaleClose sale={sale} closing={progress.closing} />}
+    </div>
+  )
+}
+
+function SaleClose({
+  sale,
+  closing,
+}: {
+  readonly sale: SaleBody
+  readonly closing: ProgressBody['closing']
+}): JSX.Element | null {
+  const announcedAt = sale.effectiveClosesAt ?? sale.closesAt
+  if (announcedAt === undefined) return null
+  if (sale.pausedAt) return <p>{t`Paused`}</p>
+
+  // Lots that were extended or reopened can close later than the sale has announced.
+  const closesAt = closing ? clamp(announcedAt, closing.firstAt, closing.lastAt) : announcedAt
+  return <p>{t`Bidding closes ${momentInWords(closesAt, sale.timeZone)}`}</p>
 }
 
 function Totals({ progress }: { readonly progress: ProgressBody }): JSX.Element {

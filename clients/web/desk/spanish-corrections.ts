@@ -40,8 +40,6 @@ export const spanish: Readonly<Record<string, string>> = {
     'Esta puja ya se ha ejecutado. Puedes subirla. Para cualquier otro cambio, usa antes «Anular pujas…» en el lote.',
   'This bid has already been placed. To take it back, use “Remove bids…” on the lot.':
     'Esta puja ya se ha ejecutado. Para retirarla, usa «Anular pujas…» en el lote.',
-  'This lot cannot be reopened: it is paid for, listed again or already open. Ask a manager to correct it under Money, in Results.':
-    'Este lote no se puede reabrir: está pagado, se ha vuelto a publicar o ya está abierto. Pide a un responsable que lo corrija en Resultados, en el catálogo.',
   'This is final: it cannot be reopened.': 'Es definitivo: no se puede reabrir.',
   'An announcement cannot be taken back.': 'Un anuncio no se puede retirar.',
 }

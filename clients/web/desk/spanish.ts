@@ -17,7 +17,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Enter the bid': 'Anotar la puja',
   'Enter the number of a lot in this sale.': 'Escribe el número de un lote de este remate.',
   'Entered for lot {0}, paddle {1}.': 'Anotada en el lote {0}, paleta {1}.',
-  'From paper': 'Anotado en papel',
+  'From paper or a file': 'De papel o de un archivo',
   'Go to lot': 'Ir al lote',
   Hammer: 'Adjudicar',
   'Hammer at {0}': 'Adjudicar por {0}',
@@ -108,4 +108,7 @@ export const spanish: Readonly<Record<string, string>> = {
     'El remate ya ha avanzado. Pide a un responsable que corrija este lote en Resultados, dentro de Dinero.',
   'The server did not confirm this, but it may have counted. Check the lot before you repeat it.':
     'El servidor no lo ha confirmado, pero puede haber contado. Revisa el lote antes de repetirlo.',
+  'Absentee or cover bid': 'Anticipada o de cobertura',
+  'Lot {0} is paused. To sell it, type the buyer’s paddle and press H.':
+    'El lote {0} está en pausa. Para venderlo, escribe la paleta del comprador y pulsa H.',
 }

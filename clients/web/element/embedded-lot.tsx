@@ -3,8 +3,9 @@
  *
  * It shares the bidding panel with the lot's page, so that both show the same thing. Its links lead to the main site.
  */
-import { type ReadonlySignal, useSignal } from '@preact/signals'
+import { type ReadonlySignal, signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { useLayoutEffect } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { isEnded } from '../../core/index.ts'
@@ -14,14 +15,20 @@ import { lacksAcceptance, lacksCard, paddleLine } from '../auction/paddle-words.
 import type { SaleVisit } from '../auction/sale-visit.ts'
 import type { LotApp, Tone } from '../base/app.ts'
 import { hashOf, type Route } from '../base/route.ts'
+import { share } from '../base/shared.ts'
 import { t } from '../base/text.ts'
 import { AppContext, useLotApp } from '../base/ui/app-context.ts'
 import { Form } from '../base/ui/form.tsx'
 import { Icon } from '../base/ui/icon.tsx'
+import { useShared } from '../base/ui/use-shared.ts'
 import { sentenceOf } from '../base/words.ts'
 import { BidPanel } from '../lot/bid-panel.tsx'
 import { useLotFeed } from '../lot/lot-feed.ts'
 import { useLotSale } from '../lot/use-lot-sale.ts'
+// The element cannot ask its host page for a reload, so it loads this code before an outage and not during one.
+import '../notices/bid-follow-ups.ts'
+import { SentBidList } from '../notices/sent-bid-list.tsx'
+import { shareSentBids } from '../notices/sent-bids.ts'
 
 /** A passing message for the reader. */
 export interface Said {
@@ -43,10 +50,29 @@ const linkTo = (houseUrl: string, route: Route) => ({
   rel: 'noopener',
 })
 
+/** Returns the lots of this deployment that the host page embeds, in the order in which they appeared. */
+function useEmbeddedLots({ session }: LotApp, auctionId: AuctionId): readonly AuctionId[] {
+  const { ids } = useShared(() =>
+    share(session, 'embedded', () => ({ ids: signal<readonly AuctionId[]>([]), leave: () => undefined })),
+  )
+  useLayoutEffect(() => {
+    ids.value = [...ids.peek(), auctionId]
+    return () => {
+      ids.value = ids.peek().filter((id) => id !== auctionId)
+    }
+  }, [auctionId])
+  return ids.value
+}
+
 export function EmbeddedLot({ app, auctionId, houseUrl, said }: EmbeddedLotProps): JSX.Element {
+  const sentBids = useShared(() => shareSentBids(app, houseUrl))
+  const embedded = useEmbeddedLots(app, auctionId)
+  // The reader may have left a bid's page before its response, so the first element also tells of lots that have none.
+  const includes = (id: AuctionId): boolean => (embedded.includes(id) ? id : embedded[0]) === auctionId
   return (
     <AppContext.Provider value={app}>
       <Lot auctionId={auctionId} houseUrl={houseUrl} />
+      <SentBidList bids={sentBids} includes={includes} site={`${houseUrl}/`} />
       <p class="message embedded-said" role="status" data-tone={said.value?.tone}>
         {said.value && <Icon name={said.value.tone === 'bad' ? 'alert' : 'check'} />}
         {said.value?.text}

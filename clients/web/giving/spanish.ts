@@ -105,4 +105,6 @@ export const spanish: Readonly<Record<string, string>> = {
   '{0} each.': '{0} por unidad.',
   '{0} raised of {1}': 'Recaudado: {0} de {1}',
   'Scan to bid': 'Escanea para pujar',
+  'Scan to give': 'Escanea para donar',
+  'Scan to see the sale': 'Escanea para ver el remate',
 }

@@ -237,15 +237,19 @@ const describeBalance = (balance: number): string => (balance < 0 ? t`Refund due
 export function Balance({
   position,
   currency,
+  creditLabel,
 }: {
   readonly position: Position
   readonly currency: string
+  /** The heading of a credit that is more than a refund. */
+  readonly creditLabel?: string | undefined
 }): JSX.Element {
   const balance = netPosition(position)
   return (
     <>
       <p class="invoice-balance" data-settled={balance === 0 && position.waiting === 0}>
-        <span>{describeBalance(balance)}</span> <strong>{money(Math.abs(balance), currency)}</strong>
+        <span>{(balance < 0 && creditLabel) || describeBalance(balance)}</span>{' '}
+        <strong>{money(Math.abs(balance), currency)}</strong>
       </p>
       {position.waiting > 0 && (
         <p>{t`${money(position.waiting, currency)} is under review by the organiser, and is not due now.`}</p>

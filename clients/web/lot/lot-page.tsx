@@ -63,8 +63,12 @@ function Lot({
   const join = useJoin(feed, auction, visit)
   const standing = useSignal<StandingLine | undefined>(undefined)
 
+  // A single item has no sale that could list the reader's permissions.
+  const isSellerOrOperator =
+    identity?.roles.includes('operator') === true || identity?.id === auction.sellerId
+
   // Most visitors need none of these parts, so each is loaded only when it applies.
-  const isStaff = identity?.roles.includes('operator') === true || identity?.id === auction.sellerId
+  const isStaff = sale?.permissions !== undefined || isSellerOrOperator
   const isCorrected = Boolean(auction.corrections?.length) || conditionsVersion > 1
   const hasResult = auction.status === 'sold' || auction.status === 'passed'
   const hasMaximum = you.status === 'winning' && you.maxBid !== auction.price
@@ -108,6 +112,7 @@ function Lot({
           auction={auction}
           you={you}
           identity={identity}
+          isStaff={isStaff}
           onStanding={(line) => {
             standing.value = line
           }}
@@ -115,7 +120,7 @@ function Lot({
       )}
       {you.status === 'won' && paddle}
       <LotActions auction={auction} feed={feed} />
-      {controls && <controls.SellerControls auction={auction} />}
+      {controls && <controls.SellerControls auction={auction} permissions={sale?.permissions} />}
     </>
   )
   return (

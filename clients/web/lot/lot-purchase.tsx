@@ -32,18 +32,19 @@ interface LotPurchaseProps {
   readonly auction: AuctionView
   readonly you: Standing
   readonly identity: Identity
+  /** The reader is an operator, the seller, or has a job in the lot's sale. */
+  readonly isStaff: boolean
   /** Replaces the line with the reader's standing. `undefined` keeps the auction's own. */
   readonly onStanding: (line: StandingLine | undefined) => void
 }
 
 export function LotPurchase(props: LotPurchaseProps): JSX.Element {
-  const { auction, identity } = props
-  const isStaff = identity.id === auction.sellerId || identity.roles.includes('operator')
+  const { auction, identity, isStaff } = props
   return (
     <>
       {identity.roles.includes('bidder') && <OwnPurchase {...props} />}
       {isStaff && lotOfId(auction.id) === undefined && <SellerInvoices {...props} />}
-      <LotOrders auction={auction} you={props.you} />
+      <LotOrders auction={auction} you={props.you} isStaff={isStaff} />
     </>
   )
 }

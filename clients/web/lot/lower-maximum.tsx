@@ -69,7 +69,7 @@ function LoweringDialog({
   const typed = useSignal('')
   const describe = (amount: Amount): string => bidMoney(amount, auction)
 
-  // The call, a rival's bid or the clock can take this dialog away. The bidder then learns what became of their maximum.
+  // The call, a rival's bid, staff or the clock can take this dialog away. The page then shows the standing, so the message claims none.
   const step = useRef<'open' | 'sent' | 'gone'>('open')
   function close(): void {
     step.current = 'gone'
@@ -77,7 +77,7 @@ function LoweringDialog({
   }
   useLayoutEffect(
     () => () => {
-      if (step.current === 'open') say(t`Nothing was changed. Your maximum stands.`, 'bad')
+      if (step.current === 'open') say(t`Your maximum was not lowered.`, 'bad')
       close()
     },
     [],
@@ -85,7 +85,7 @@ function LoweringDialog({
 
   function reportFailure(error: unknown): never {
     if (step.current === 'gone') say(sentenceFor(error), 'bad')
-    // Only a refusal proves that the maximum stands.
+    // Only a refusal proves that the maximum was not lowered.
     else if (error instanceof ProblemError && error.problem.status < 500) step.current = 'open'
     throw error
   }

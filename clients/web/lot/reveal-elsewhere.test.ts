@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { PrivateEventFrame } from '../../../protocol/socket/server-frames.ts'
-import type { SealedBids } from '../../core/index.ts'
+import { ClientError, type SealedBids } from '../../core/index.ts'
 import { revealElsewhere } from './reveal-elsewhere.ts'
 
 const auctionId = 'a1' as AuctionId
@@ -54,6 +54,14 @@ describe('COMMIT10: while a bidder looks at another page', () => {
     other.hear(due)
     expect(other.said).toEqual([expect.stringContaining('from the browser you used to place it')])
     expect(other.reveal).not.toHaveBeenCalled()
+  })
+
+  it('a reveal without a response is not called hidden, because it may have arrived', async () => {
+    const { hear, reveal, said } = page(new ClientError('outcome_unknown', 'no response'))
+    hear(due)
+    await vi.waitFor(() => expect(reveal.mock.settledResults).toMatchObject([{ type: 'rejected' }]))
+    await new Promise((resolve) => setTimeout(resolve))
+    expect(said).toEqual([])
   })
 
   it('the page of the auction is left to itself', () => {

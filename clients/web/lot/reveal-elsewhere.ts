@@ -5,7 +5,7 @@
  * Nothing is revealed until the server reports that bidding has closed.
  */
 import type { AuctionId } from '../../../protocol/ids.ts'
-import type { SealedBids, Session } from '../../core/index.ts'
+import type { ClientError, SealedBids, Session } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
 import { t } from '../base/text.ts'
 
@@ -20,10 +20,10 @@ interface Elsewhere {
 /** Returns a function that stops listening. */
 export function revealElsewhere({ isShown, sealedBids, say, session }: Elsewhere): () => void {
   async function reveal(auctionId: AuctionId): Promise<void> {
-    const outcome = await sealedBids.reveal(auctionId).catch(() => undefined)
-    // Another tab has already revealed the bid.
-    if (outcome?.type === 'nothing_hidden') return
-    if (outcome?.type === 'bid_accepted')
+    const outcome = await sealedBids.reveal(auctionId).catch(({ code }: ClientError) => ({ type: code }))
+    // Another tab has already revealed the bid, or `SentBids` is finding out whether this one has.
+    if (outcome.type === 'nothing_hidden' || outcome.type === 'outcome_unknown') return
+    if (outcome.type === 'bid_accepted')
       say(t`Bidding has closed, and your hidden bid has been revealed.`, 'good')
     else say(t`One of your bids is still hidden. Open the auction to reveal it before the deadline.`, 'bad')
   }

@@ -1,38 +1,62 @@
-/** The seller's and operator's controls for an auction. An irreversible action needs confirmation. */
+/** The controls for an auction that the reader's job permits. An irreversible action needs confirmation. */
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import type { Permission } from '../../../protocol/http/permissions.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
-import { callRoute } from '../../core/api/call.ts'
-import { type HouseHttp, isEnded } from '../../core/index.ts'
+import { isEnded } from '../../core/index.ts'
+import type { App } from '../base/app.ts'
 import { messageOf } from '../base/errors.ts'
-import { promiseMail } from '../base/mail-promise.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Button } from '../base/ui/button.tsx'
-import { explainReopening, warnIfFinal } from '../staff/desk-words.ts'
-import { useMay } from '../staff/permissions.tsx'
+import { warnIfFinal } from '../staff/desk-words.ts'
+import { permissionOfSection, useMay } from '../staff/permissions.tsx'
 import { RemoveBidsButton } from '../staff/remove-bids.tsx'
+import { reopenLot } from '../staff/reopen-lot.ts'
+import { SaleScope } from '../staff/sale-scope.tsx'
+import { type SendOnce, useSendOnce } from '../staff/use-send-once.ts'
 
 const extendByMs = 300_000
 
 interface Control {
   readonly label: string
   readonly isOffered: boolean
+  /** Resolves with `undefined` if it has changed nothing, as when the answer to its own question was no. */
   readonly work: () => Promise<unknown>
   readonly done: string
   readonly question?: string
 }
 
-function listControls(http: HouseHttp, auction: AuctionView, mayReopen: boolean): readonly Control[] {
+/** A press after a lost response repeats that request, even minutes later. Staff must learn that it added no more time. */
+async function extendOnce(
+  app: App,
+  { closesAt, id }: AuctionView,
+  sendOnce: SendOnce,
+): Promise<AuctionView | undefined> {
+  const extended = await sendOnce({ id }, (key) => app.http.extend(id, { byMs: extendByMs }, key))
+  if (extended.closesAt > closesAt) return extended
+  app.say(t`Your earlier press had already added five minutes. Press again to add five more.`, 'plain')
+  return undefined
+}
+
+function listControls(
+  app: App,
+  auction: AuctionView,
+  may: (permission: Permission) => boolean,
+  sendOnce: SendOnce,
+): readonly Control[] {
+  if (!may('lots.manage')) return []
+
+  const { ask, http } = app
   const { id, status } = auction
   const isLot = lotOfId(id) !== undefined
   // The auctioneer runs a live lot from the desk.
   const isTimed = status === 'open' && auction.live !== true
-  const canReopen = mayReopen && isLot && auction.format === 'english'
+  const canReopen = may('bids.enter') && isLot && auction.format === 'english'
   const warn = (question: string): string =>
     canReopen ? question : `${question} ${t`You cannot take that back.`}`
   return [
@@ -49,7 +73,7 @@ function listControls(http: HouseHttp, auction: AuctionView, mayReopen: boolean)
     {
       label: t`Add 5 minutes`,
       isOffered: isTimed,
-      work: () => http.extend(id, { byMs: extendByMs }),
+      work: () => extendOnce(app, auction, sendOnce),
       done: t`Extended by five minutes.`,
     },
     {
@@ -75,40 +99,57 @@ function listControls(http: HouseHttp, auction: AuctionView, mayReopen: boolean)
     },
     {
       label: t`Reopen`,
-      // The server still refuses a lot that is paid for.
       isOffered: isEnded(auction) && canReopen,
-      work: () => callRoute(http, 'POST /auctions/:id/reopen', { id }).catch(explainReopening),
+      work: () => reopenLot({ ask, http, mayOverride: may('purchases.correct') }, auction),
       done: t`The lot has been reopened.`,
-      question: `${t`Reopen this lot? Its result will be cancelled.`} ${promiseMail(t`Bidders who get e-mail alerts are told.`)}`,
     },
   ].filter(({ isOffered }) => isOffered)
 }
 
-export function SellerControls({ auction }: { readonly auction: AuctionView }): JSX.Element | null {
+interface SellerControlsProps {
+  readonly auction: AuctionView
+  /** The reader's permissions in the lot's sale. A single item has none, so the reader's role decides. */
+  readonly permissions: readonly string[] | undefined
+}
+
+export function SellerControls({ auction, permissions }: SellerControlsProps): JSX.Element {
+  return (
+    <SaleScope permissions={permissions}>
+      <ControlPanel auction={auction} />
+    </SaleScope>
+  )
+}
+
+function ControlPanel({ auction }: { readonly auction: AuctionView }): JSX.Element | null {
   const app = useApp()
   const isBusy = useSignal(false)
-  const mayReopen = useMay()('bids.enter')
+  const may = useMay()
+  const sendOnce = useSendOnce()
   async function run({ done, label, question, work }: Control): Promise<void> {
     if (question !== undefined && !(await app.ask(question, label))) return
     isBusy.value = true
     try {
-      await work()
-      app.say(done, 'good')
+      if ((await work()) !== undefined) app.say(done, 'good')
     } catch (error) {
       app.say(messageOf(error), 'bad')
     } finally {
       isBusy.value = false
     }
   }
-  const controls = listControls(app.http, auction, mayReopen)
+  const controls = listControls(app, auction, may, sendOnce)
   const saleId = lotOfId(auction.id)?.saleId
-  const mayMove = saleId !== undefined && auction.status === 'cancelled' && !isPractice(saleId)
-  if (controls.length === 0 && !mayMove) return null
+  const mayMove =
+    may(permissionOfSection('results')) &&
+    saleId !== undefined &&
+    auction.status === 'cancelled' &&
+    !isPractice(saleId)
+  const mayEdit = may('lots.edit')
+  if (controls.length === 0 && !mayMove && (!mayEdit || isEnded(auction))) return null
   return (
     <section class="panel" aria-labelledby="desk-title">
       <h2 id="desk-title">{t`Auctioneer’s controls`}</h2>
       <div class="lot-controls">
-        <a class="button" href={hashOf({ page: 'edit', id: auction.id })}>{t`Edit`}</a>
+        {mayEdit && <a class="button" href={hashOf({ page: 'edit', id: auction.id })}>{t`Edit`}</a>}
         {controls.map((one) => (
           <Button key={one.label} isBusy={isBusy.value} onPress={() => void run(one)}>
             {one.label}

@@ -54,5 +54,4 @@ export const spanish: Readonly<Record<string, string>> = {
     'Tu puja de {0} por «{1}» se envía al terminar este paso.',
   'Room bidder': 'Postor en sala',
   'Telephone bidder': 'Postor por teléfono',
-  'Reopen this lot? Its result will be cancelled.': '¿Reabrir este lote? Se anulará su resultado.',
 }

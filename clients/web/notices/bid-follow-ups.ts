@@ -1,11 +1,12 @@
 /** The work after a bid that lost its response or came too late. No bid needs this code in order to be sent. */
-import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
+import type { AuctionView, Standing } from '../../../protocol/auctions/auction-view.ts'
 import { type BidOutcome, ClientError, isEnded, ProblemError, type Session } from '../../core/index.ts'
+import { readOwnLots } from '../../core/lots/read-own-lots.ts'
 import { platformClock } from '../../core/platform.ts'
 import { bidAgainWords, hasTimeAgain } from '../auction/bid-words.ts'
 import { type App, sentenceFor, watchForStaleReads } from '../base/app.ts'
 import { bidMoney } from '../base/bid-money.ts'
-import { t } from '../base/text.ts'
+import { type MoneyText, t } from '../base/text.ts'
 import type { BidResult, SentBid, SentBidNotices } from './sent-bid-types.ts'
 
 const retryMs = 3_000
@@ -36,12 +37,38 @@ export async function findOutcome(
   lastSentMs: number,
 ): Promise<BidOutcome | BidResult | undefined> {
   const { session } = client
+  if (bid.frame?.type === 'reveal_bid')
+    return await keepTrying(session, () => checkReveal(client, bid, lastSentMs))
+
   const record = await keepTrying(session, createLookUp(session, bid, lastSentMs))
   if (record === 'never_arrived') return { status: 'not_placed' }
   if (record !== 'forgotten') return record
 
-  const reason = await keepTrying(session, () => readStanding(client, bid))
-  return reason === undefined ? undefined : { status: 'unknown', reason }
+  const lot = await keepTrying(session, () => readLot(client, bid))
+  if (lot === undefined) return undefined
+  return { status: 'unknown', reason: typeof lot === 'string' ? lot : describeStanding(lot) }
+}
+
+const isInTransit = (lastSentMs: number): boolean => platformClock.monotonicMs() - lastSentMs <= inTransitMs
+
+/** Pages repeat a reveal, and every copy has the same effect. So the standing decides, and not the fate of one request. */
+async function checkReveal(client: Client, bid: SentBid, lastSentMs: number): Promise<BidResult | undefined> {
+  const mayStillArrive = isInTransit(lastSentMs)
+  const lot = await readLot(client, bid)
+  if (lot === undefined) return undefined
+  if (typeof lot === 'string') return { status: 'unknown', reason: lot }
+
+  const { commitment, maxBid } = lot.you ?? {}
+  if (commitment === undefined && maxBid !== undefined) return { status: 'accepted' }
+  if (isEnded(lot)) return { status: 'not_placed' }
+  if (mayStillArrive) return undefined
+  return { status: 'not_placed', reason: t`Reveal it before the deadline, or it does not count.` }
+}
+
+/** A reveal can be refused although another copy, perhaps from another tab, has counted. Resolves with a result only then. */
+export async function findOtherReveal(client: Client, bid: SentBid): Promise<BidResult | undefined> {
+  const result = await keepTrying(client.session, () => checkReveal(client, bid, Number.NEGATIVE_INFINITY))
+  return result?.status === 'accepted' ? result : undefined
 }
 
 function createLookUp(
@@ -51,7 +78,7 @@ function createLookUp(
 ): () => Promise<BidOutcome | 'never_arrived' | 'forgotten' | undefined> {
   return async () => {
     if (frame === undefined) return 'forgotten'
-    const mayStillArrive = platformClock.monotonicMs() - lastSentMs <= inTransitMs
+    const mayStillArrive = isInTransit(lastSentMs)
     try {
       const outcome = await session.lookUpBid(frame)
       if (outcome !== undefined || mayStillArrive) return outcome
@@ -65,12 +92,14 @@ function createLookUp(
   }
 }
 
-/** Resolves with `undefined` if the server has given no current response. */
-async function readStanding({ http }: Client, { auctionId }: SentBid): Promise<string | undefined> {
+/** Resolves with the lot, with the reason why the bidder cannot see it, or with `undefined` if there is no current response. */
+async function readLot({ http }: Client, { auctionId }: SentBid): Promise<AuctionView | string | undefined> {
   const mayBeStale = watchForStaleReads()
   try {
-    const auction = await http.auction(auctionId)
-    return mayBeStale() ? undefined : describeStanding(auction)
+    // Only the bidder's own list has a written bid that waits for the call.
+    const { auctions } = await readOwnLots(http)
+    const auction = auctions.find(({ id }) => id === auctionId) ?? (await http.auction(auctionId))
+    return mayBeStale() ? undefined : auction
   } catch (error) {
     const reason = sentenceFor(error)
     return error instanceof ProblemError && [403, 404].includes(error.problem.status) ? reason : undefined
@@ -79,13 +108,20 @@ async function readStanding({ http }: Client, { auctionId }: SentBid): Promise<s
 
 /** In the past tense, because the notice stays while the bidding goes on. */
 function describeStanding(auction: AuctionView): string {
-  const { commitment, maxBid, status } = auction.you ?? {}
+  const { commitment, maxBid, status, writtenBid } = auction.you ?? {}
   if (status === 'won') return t`You won this lot.`
   if (status === 'lost') return t`Bidding has ended, and you did not win.`
   if (commitment !== undefined) return t`When we checked, you had a hidden bid on this lot.`
-  if (maxBid === undefined) return t`When we checked, you had no bid on this lot.`
 
-  const amount = bidMoney(maxBid, auction)
+  const sentences = [
+    maxBid !== undefined && describeBid(bidMoney(maxBid, auction), status),
+    writtenBid !== undefined &&
+      t`When we checked, you had a bid of ${bidMoney(writtenBid, auction)} left with our staff.`,
+  ]
+  return sentences.filter(Boolean).join(' ') || t`When we checked, you had no bid on this lot.`
+}
+
+function describeBid(amount: MoneyText, status: Standing['status'] | undefined): string {
   if (status === 'winning') return t`When we checked, you were in the lead with your bid of ${amount}.`
   return status === 'outbid'
     ? t`When we checked, your bid of ${amount} had been outbid.`

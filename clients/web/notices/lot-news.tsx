@@ -3,6 +3,7 @@ import type { JSX } from 'preact'
 import { useLayoutEffect } from 'preact/hooks'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { RunningBids } from '../auction/running-bids.ts'
+import type { Route } from '../base/route.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Announcer } from './announcer.tsx'
 import type { BidNotices } from './bid-notices.ts'
@@ -14,16 +15,15 @@ interface LotNewsProps {
   readonly running: RunningBids
   /** The watch list, newest first. */
   readonly watched: readonly AuctionId[]
-  /** The page already lists the lots that the bidder is losing or has won. */
-  readonly hidesStandings: boolean
+  readonly page: Route['page']
 }
 
-export function LotNews({ tracker, running, watched, hidesStandings }: LotNewsProps): JSX.Element {
+export function LotNews({ tracker, running, watched, page }: LotNewsProps): JSX.Element {
   const app = useApp()
   useLayoutEffect(() => announceWithdrawals(app, running), [running])
   return (
     <>
-      <NoticeList tracker={tracker} hidesStandings={hidesStandings} />
+      <NoticeList tracker={tracker} page={page} />
       <Announcer notices={tracker.notices.value} running={running.auctions.value} watched={watched} />
     </>
   )

@@ -5,7 +5,7 @@ import type { JSX } from 'preact'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { money } from '../base/money-text.ts'
-import { hashOf, routeOf } from '../base/route.ts'
+import { hashOf, type Route, routeOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { Picture } from '../base/ui/picture.tsx'
 import { useLive } from '../base/ui/use-live.ts'
@@ -27,17 +27,20 @@ export function describeNotice({ kind, auction }: BidNotice): string {
     : winInWords(outcome.quantity)
 }
 
-interface NoticeListProps {
-  readonly tracker: BidNotices
-  /** The page already lists the lots that the bidder is losing or has won. */
-  readonly hidesStandings: boolean
+/** These pages list such lots themselves, and a notice would only cover the list. */
+const shownByPage: Partial<Record<Route['page'], readonly BidNotice['kind'][]>> = {
+  bids: ['outbid', 'won'],
+  invoice: ['won'],
 }
 
-export function NoticeList({ tracker, hidesStandings }: NoticeListProps): JSX.Element {
+interface NoticeListProps {
+  readonly tracker: BidNotices
+  readonly page: Route['page']
+}
+
+export function NoticeList({ tracker, page }: NoticeListProps): JSX.Element {
   const isExpanded = useSignal(false)
-  const notices = tracker.notices.value.filter(
-    ({ kind }) => !hidesStandings || (kind !== 'outbid' && kind !== 'won'),
-  )
+  const notices = tracker.notices.value.filter(({ kind }) => !shownByPage[page]?.includes(kind))
   if (notices.length < 2 && isExpanded.peek()) isExpanded.value = false
   return (
     <>

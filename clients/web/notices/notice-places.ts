@@ -1,5 +1,5 @@
 /**
- * Keeps notices and toasts clear of the main buttons of every page, by measuring where those are.
+ * Keeps notices and toasts clear of the main buttons, bid fields and totals of every page, by measuring where those are.
  * `notice-places.css` has the places. Source: docs/internals/spec.md TAP16.
  */
 import './notice-places.css'
@@ -10,6 +10,9 @@ const places = ['usual', 'top', 'masthead']
 /** The bid button, and whatever stands in its place, such as "Get a paddle". */
 const mainButtons = 'main .bid-bar, main .button-primary'
 
+/** What the reader checks before they press such a button. */
+const amounts = 'main .amount-field, main .quick, main .invoice-balance, main .next-step-total'
+
 const measureAll = (selector: string): DOMRect[] =>
   Array.from(document.querySelectorAll(selector), (element) => element.getBoundingClientRect())
 
@@ -17,7 +20,7 @@ const overlaps = (a: DOMRect, b: DOMRect): boolean =>
   a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom
 
 function placeLayer(id: string, buttons: readonly DOMRect[]): void {
-  const obstacles = id === 'toasts' ? [...buttons, ...measureAll('#notices .notice')] : buttons
+  const obstacles = [...buttons, ...measureAll(id === 'toasts' ? '#notices .notice' : amounts)]
   const { dataset } = document.getElementById(id) as HTMLElement
   const measureShown = (): DOMRect[] => measureAll(`#${id} > *`).filter(({ height }) => height > 1)
   const isFreeAt = (place: string): boolean => {

@@ -1,5 +1,5 @@
 /**
- * Follows each bid and withdrawal to its outcome, on whichever page the bidder is, and across a reload.
+ * Follows each bid, withdrawal and reveal to its outcome, on whichever page the bidder is, and across a reload.
  *
  * A prompt response is left to the form that sent the bid, if that form stays. A bid whose response was lost is looked up
  * by its request id and never sent again, because the bidder may no longer want it. Source: docs/internals/spec.md ROOM7.
@@ -11,7 +11,7 @@ import type { BidOutcome, ClientError } from '../../core/index.ts'
 import { platformClock } from '../../core/platform.ts'
 import type { SessionEvents } from '../../core/session-types.ts'
 import { shareRunningBids } from '../auction/running-bids.ts'
-import { type App, sentenceFor } from '../base/app.ts'
+import { type LotApp, sentenceFor } from '../base/app.ts'
 import { type Share, share } from '../base/shared.ts'
 import { sessionStore } from '../base/storage.ts'
 import { sentenceOf } from '../base/words.ts'
@@ -32,15 +32,16 @@ function describeOutcome(outcome: BidOutcome): BidResult {
 export class SentBids implements SentBidNotices {
   /** The bids that were slow or failed. */
   readonly shown = signal<readonly SentBidNotice[]>([])
-  readonly #app: App
+  readonly #app: LotApp
   readonly #storageKey: string
   readonly #unsettled: Set<SentBid>
   readonly #latest = new Map<AuctionId, SentBid>()
   readonly #ends: readonly (() => void)[]
 
-  constructor(app: App) {
+  /** `scope` keeps apart the stored bids of several deployments that one page embeds. */
+  constructor(app: LotApp, scope = '') {
     this.#app = app
-    this.#storageKey = `martillo.sending:${app.identity?.id}`
+    this.#storageKey = `martillo.sending${scope}:${app.identity?.id}`
     const running = shareRunningBids(app)
     this.#ends = [
       // A frame with an age is one of this class's own look-ups.
@@ -107,8 +108,6 @@ export class SentBids implements SentBidNotices {
   }
 
   async #follow({ auction, frame, outcome }: SessionEvents['bid']): Promise<void> {
-    // The lot's page repeats a reveal until the standing shows it.
-    if (frame.type === 'reveal_bid') return
     const bid: SentBid = {
       auctionId: frame.auctionId,
       title: auction?.title,
@@ -141,7 +140,10 @@ export class SentBids implements SentBidNotices {
     // A lot that has closed or paused takes its form away, with the form's message.
     const code = answer.type === 'bid_rejected' && answer.code
     const losesForm = code === 'auction_closed' || code === 'auction_not_open'
-    this.#settle(bid, isShown || losesForm ? describeOutcome(answer) : undefined)
+    let result = isShown || losesForm ? describeOutcome(answer) : undefined
+    if (result && code && frame.type === 'reveal_bid')
+      result = (await (await loadFollowUps())?.findOtherReveal(this.#app, bid)) ?? result
+    this.#settle(bid, result)
     if (code === 'auction_closed')
       (await loadFollowUps())?.watchForExtension(this.#app.session, this, bid, auction?.closesAt)
   }
@@ -158,5 +160,5 @@ export class SentBids implements SentBidNotices {
 /** If only a reload can bring this code, the page asks for one, and a stored bid is looked up then. */
 const loadFollowUps = () => import('./bid-follow-ups.ts').catch(() => undefined)
 
-export const shareSentBids = (app: App): Share<SentBids> =>
-  share(app.session, 'sent', () => new SentBids(app))
+export const shareSentBids = (app: LotApp, scope?: string): Share<SentBids> =>
+  share(app.session, 'sent', () => new SentBids(app, scope))

@@ -22,7 +22,12 @@ export const spanish: Readonly<Record<string, string>> = {
     'No ha llegado la confirmación. Comprueba el resultado antes de volver a intentarlo.',
   'This lot takes no bids now, so your bid will not be placed.':
     'Este lote no admite pujas ahora, así que tu puja no se realizará.',
-  'Nothing was changed. Your maximum stands.': 'No se cambió nada. Tu máximo se mantiene.',
+  'Your maximum was not lowered.': 'Tu máximo no se bajó.',
+  'Your bid is still being revealed': 'Tu puja aún se está revelando',
+  'Reveal it before the deadline, or it does not count.': 'Revélala antes del plazo, o no contará.',
+  'Your bid was not revealed': 'Tu puja no se reveló',
+  'When we checked, you had a bid of {0} left with our staff.':
+    'Al comprobarlo, tenías una puja de {0} encargada a nuestro personal.',
   '{0} the price to': '{0} el precio a',
   'Your bid was accepted': 'Tu puja fue aceptada',
   'Your bid was not placed': 'Tu puja no se realizó',

@@ -2,6 +2,7 @@
 
 import type { JSX } from 'preact'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import { organisation } from '../base/organisation.ts'
 import type { Route, SaleSection } from '../base/route.ts'
@@ -32,6 +33,7 @@ import { AdministrationPage } from './house/administration-page.tsx'
 import { ClusterPage } from './house/cluster-page.tsx'
 import { IncidentsNotice } from './incidents-notice.tsx'
 import { HistoryPage } from './jobs/history-page.tsx'
+import { OfficeAccess } from './jobs/office-access.tsx'
 import { SaleAccess } from './jobs/sale-access.tsx'
 import { SaleStaffPage, StaffPage } from './jobs/staff-page.tsx'
 import { LettersPage } from './letters/letters-page.tsx'
@@ -115,8 +117,27 @@ function Page({ route }: { readonly route: Route }): JSX.Element {
         {(id, section) => <ManagePage id={id as SaleId} section={section} show={route.show} />}
       </SaleAccess>
     )
-  if (route.page === 'edit') return <EditPage id={route.id as AuctionId} />
-  switch (pageName(route)) {
+  if (route.page === 'edit') return <LotEditPage id={route.id as AuctionId} />
+  return (
+    <OfficeAccess page={pageName(route)}>
+      <OfficePage name={pageName(route)} />
+    </OfficeAccess>
+  )
+}
+
+/** Editing a lot is part of the work on its sale's catalogue. */
+function LotEditPage({ id }: { readonly id: AuctionId }): JSX.Element {
+  const saleId = lotOfId(id)?.saleId
+  if (saleId === undefined) return <EditPage id={id} />
+  return (
+    <SaleAccess id={saleId} section="catalogue">
+      {(_, section) => section === 'catalogue' && <EditPage id={id} />}
+    </SaleAccess>
+  )
+}
+
+function OfficePage({ name }: { readonly name: string }): JSX.Element {
+  switch (name) {
     case 'people':
       return <PeoplePage />
     case 'welcome':

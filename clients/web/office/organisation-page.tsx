@@ -1,29 +1,24 @@
 /** The Organisation page: name and look, time zone, invoice details, required contact details, and the state of e-mail. */
-import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { HouseSettings } from '../../../protocol/http/http-answers.ts'
-import type { ContactField } from '../../../protocol/office/organisation.ts'
 import { isCharity } from '../base/organisation.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
-import { useApp } from '../base/ui/app-context.ts'
 import { Checkbox, FieldError, Form, TextField } from '../base/ui/form.tsx'
 import { Loaded } from '../base/ui/load.tsx'
-import { useSnapshot } from '../base/ui/use-snapshot.ts'
+import { useLive } from '../base/ui/use-live.ts'
+import { useEdits } from '../staff/edits.ts'
 import { PageHead, Panel } from '../staff/parts.tsx'
 import { MailPanel } from './mail-panel.tsx'
 import { LookFields, SiteFields, useSite } from './site/site-fields.tsx'
 
 export function OrganisationPage(): JSX.Element {
-  const { http } = useApp()
-  const house = useSnapshot(() => http.house())
+  const house = useLive((http) => http.house())
   return (
     <>
       <PageHead title={t`Organisation`} />
       <Panel title={t`Details`}>
-        <Loaded from={house}>
-          {({ settings }) => <SettingsForm settings={settings} onSaved={house.retake} />}
-        </Loaded>
+        <Loaded from={house}>{({ settings }) => <SettingsForm settings={settings} />}</Loaded>
       </Panel>
       <MailPanel />
       {isCharity() && (
@@ -37,44 +32,40 @@ export function OrganisationPage(): JSX.Element {
   )
 }
 
-function SettingsForm({
-  settings,
-  onSaved,
-}: {
-  readonly settings: HouseSettings
-  readonly onSaved: () => Promise<void>
-}): JSX.Element {
+function readDays(text: string): number {
+  const days = Number(text)
+  if (Number.isInteger(days) && days >= 0 && days <= 365) return days
+  throw new FieldError('paymentDays', t`Enter a number of days from 0 to 365.`)
+}
+
+function SettingsForm({ settings }: { readonly settings: HouseSettings }): JSX.Element {
   const site = useSite(settings)
-  const address = useSignal(settings.address ?? '')
-  const taxId = useSignal(settings.taxId ?? '')
-  const contactEmail = useSignal(settings.contactEmail ?? '')
-  const publicContact = useSignal(settings.publicContact ?? '')
-  const paymentInstructions = useSignal(settings.paymentInstructions ?? '')
-  const receiptWording = useSignal(settings.receiptWording ?? '')
-  const paymentDays = useSignal(String(settings.paymentDays ?? ''))
-  const isRequired = (field: ContactField): boolean => settings.requiredContact?.includes(field) === true
+  const { bind, changes, clear } = useEdits({
+    address: settings.address ?? '',
+    taxId: settings.taxId ?? '',
+    contactEmail: settings.contactEmail ?? '',
+    publicContact: settings.publicContact ?? '',
+    paymentInstructions: settings.paymentInstructions ?? '',
+    receiptWording: settings.receiptWording ?? '',
+    paymentDays: String(settings.paymentDays ?? ''),
+  })
   const required = [
-    ['email', t`E-mail`, site.requiresEmail],
-    ['phone', t`Phone`, useSignal(isRequired('phone'))],
-    ['postalAddress', t`Postal address`, useSignal(isRequired('postalAddress'))],
+    ['email', t`E-mail`],
+    ['phone', t`Phone`],
+    ['postalAddress', t`Postal address`],
   ] as const
+
   async function save(): Promise<string> {
-    const days = Number(paymentDays.value)
-    if (!Number.isInteger(days) || days < 0 || days > 365)
-      throw new FieldError('paymentDays', t`Enter a number of days from 0 to 365.`)
+    const { paymentDays, taxId, ...texts } = changes
     await site.save({
-      paymentDays: days,
-      address: address.value,
-      taxId: taxId.value.trim(),
-      contactEmail: contactEmail.value,
-      publicContact: publicContact.value,
-      paymentInstructions: paymentInstructions.value,
-      receiptWording: receiptWording.value,
-      requiredContact: required.filter(([, , checked]) => checked.value).map(([field]) => field),
+      ...texts,
+      ...(taxId !== undefined && { taxId: taxId.trim() }),
+      ...(paymentDays !== undefined && { paymentDays: readDays(paymentDays) }),
     })
-    await onSaved()
+    clear()
     return t`Saved.`
   }
+
   return (
     <Form submit={t`Save`} onSubmit={save} isLong>
       <SiteFields site={site} />
@@ -82,18 +73,18 @@ function SettingsForm({
       <TextField
         label={t`Public contact details`}
         name="publicContact"
-        value={publicContact}
+        value={bind('publicContact')}
         rows={3}
         maxLength={500}
         hint={t`Everybody sees these at the foot of each page. Give each detail its own line.`}
         optional
       />
       <div class="field-pair">
-        <TextField label={t`Address on invoices`} name="address" value={address} rows={4} />
+        <TextField label={t`Address on invoices`} name="address" value={bind('address')} rows={4} />
         <TextField
           label={t`How to pay`}
           name="paymentInstructions"
-          value={paymentInstructions}
+          value={bind('paymentInstructions')}
           rows={4}
           maxLength={1000}
           hint={t`Bank details, or where and when to pay. Buyers see this with an unpaid invoice.`}
@@ -101,17 +92,17 @@ function SettingsForm({
         <TextField
           label={t`Days until an invoice is due`}
           name="paymentDays"
-          value={paymentDays}
+          value={bind('paymentDays')}
           inputMode="numeric"
           optional
         />
       </div>
       <div class="field-pair">
-        <TextField label={t`Tax or charity number`} name="taxId" value={taxId} maxLength={64} />
+        <TextField label={t`Tax or charity number`} name="taxId" value={bind('taxId')} maxLength={64} />
         <TextField
           label={t`Contact for buyers`}
           name="contactEmail"
-          value={contactEmail}
+          value={bind('contactEmail')}
           inputMode="email"
           hint={t`An e-mail address. It is printed on invoices.`}
         />
@@ -119,14 +110,14 @@ function SettingsForm({
       <TextField
         label={t`Tax wording on receipts`}
         name="receiptWording"
-        value={receiptWording}
+        value={bind('receiptWording')}
         rows={3}
         hint={t`For example, your tax-exempt status. Check what your country requires.`}
       />
       <fieldset class="office-choices">
         <legend class="field-label">{t`To register, bidders must give their name and:`}</legend>
-        {required.map(([field, label, checked]) => (
-          <Checkbox key={field} label={label} checked={checked} />
+        {required.map(([field, label]) => (
+          <Checkbox key={field} label={label} checked={site.bindRequired(field)} />
         ))}
       </fieldset>
     </Form>

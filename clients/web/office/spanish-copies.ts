@@ -81,4 +81,10 @@ export const spanish: Readonly<Record<string, string>> = {
   'No underbidder is known. Enter the buyer and the price.':
     'No se conoce otro postor. Escribe el comprador y el precio.',
   'Take the rates from': 'Tomar las tarifas de',
+  'A practice sale has no reserves, so the copied lots will have none. To keep them, copy the real sale instead.':
+    'Un remate de práctica no tiene reservas, así que los lotes copiados no las tendrán. Para conservarlas, copia el remate real.',
+  'Consignors are real records, so a practice sale cannot add one.':
+    'Los consignantes son registros reales, así que un remate de práctica no puede añadir ninguno.',
+  'The new sale gets its currency, rates and conditions.':
+    'El nuevo remate recibe su moneda, tarifas y condiciones.',
 }

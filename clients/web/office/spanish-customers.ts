@@ -19,6 +19,11 @@ export const spanish: Readonly<Record<string, string>> = {
   'No customers to show.': 'No hay clientes que mostrar.',
   'Owes you': 'Te debe',
   'You owe': 'Debes',
+  'Single items without an invoice': 'Artículos sueltos sin factura',
+  'These may have been paid for elsewhere, so they are in no balance. Opening an item issues its invoice.':
+    'Pueden haberse pagado por otra vía, así que no figuran en ningún saldo. Al abrir un artículo se emite su factura.',
+  Item: 'Artículo',
+  'Only the latest items are listed.': 'Solo se muestran los artículos más recientes.',
   'Customers in credit': 'Clientes con saldo a favor',
   'Statement of account': 'Extracto de cuenta',
   'This shows only the sales in which you handle money.':

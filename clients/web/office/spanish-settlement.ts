@@ -105,7 +105,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'No lot in this sale belongs to a consignor.': 'Ningún lote de este remate pertenece a un consignante.',
   'No lot matches.': 'Ningún lote coincide.',
   'No purchase matches.': 'Ninguna compra coincide.',
-  'Nobody else bid on this lot.': 'Nadie más pujó por este lote.',
+  'No other bidder is on record for this lot.': 'No consta ningún otro postor para este lote.',
   'None of the other bidders can be offered this lot.':
     'No se puede ofrecer este lote a ninguno de los demás postores.',
   'Not settled': 'Sin liquidar',
@@ -219,4 +219,5 @@ export const spanish: Readonly<Record<string, string>> = {
     'El lote recibe un número nuevo y espera a que lo abras en la mesa.',
   'The lot then counts as unsold. If it goes back to its owner, also press “Return to owner” under “Unsold lots”.':
     'El lote contará como no vendido. Si vuelve a su dueño, pulsa también «Devolver al dueño» en «Lotes sin vender».',
+  'Still for sale': 'Aún en venta',
 }

@@ -29,8 +29,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Sign out every guest who used a QR code from {0}? This cannot be undone. Guests who have bid then need an e-mail code, or a QR code from an operator.':
     '¿Cerrar la sesión de todos los invitados que usaron un código QR de {0}? No se puede deshacer. Quienes hayan pujado necesitarán un código por correo o un código QR de un operador.',
   'Volunteer or clerk': 'Voluntario o asistente',
-  'A seller creates and publishes sales of their own, and can have jobs in others.':
-    'Un vendedor crea y publica sus propios remates, y puede tener funciones en otros.',
   'An operator can do everything that you can.': 'Un operador puede hacer todo lo que tú puedes.',
   'You have no job yet. Ask a manager to give you one.':
     'Aún no tienes ninguna función. Pide una a un responsable.',

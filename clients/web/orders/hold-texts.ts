@@ -7,10 +7,10 @@ export const holdTexts = {
   credited: t`The lot was credited in full. Release it, or void the purchase.`,
   lost: t`The lot is lost or broken. Mark the order as failed.`,
   unmatched: t`An unmatched payment may be for this lot. Settle it under payment problems.`,
-  disputed: t`A payment of this buyer is disputed. Wait for the bank, collect the money, or release the lot.`,
+  disputed: t`A payment of this buyer is disputed. Wait for the bank, or release the lot. If the dispute is lost, collect the debt.`,
   shipping: t`The shipping is not paid. Collect it, or release the lot.`,
   staff: t`On hold`,
-  address: t`The address has changed since the lot was packed. Check it with the buyer, and label the parcel again.`,
+  address: t`The address has changed since packing began. Check it with the buyer, and label the parcel again.`,
 }
 
 export const holdNames: Readonly<Record<MoneyHold, string>> = {

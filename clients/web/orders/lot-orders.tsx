@@ -21,21 +21,26 @@ function buildQuery(
   { id: auction, sellerId, status }: AuctionView,
   you: Standing,
   identity: Identity | undefined,
+  isStaff: boolean,
 ): OrdersQuery | undefined {
   if (status !== 'sold' || identity === undefined) return undefined
   if (identity.roles.includes('operator')) return { auction, limit: rowsMax }
   if (sellerId === identity.id) return { auction, seller: identity.id, limit: rowsMax }
-  return you.status === 'won' ? { auction, buyer: identity.id, limit: 1 } : undefined
+  if (you.status === 'won') return { auction, buyer: identity.id, limit: 1 }
+  // The server returns only the orders that the reader's jobs cover.
+  return isStaff ? { auction, view: 'office', limit: rowsMax } : undefined
 }
 
 export function LotOrders({
   auction,
   you,
+  isStaff,
 }: {
   readonly auction: AuctionView
   readonly you: Standing
+  readonly isStaff: boolean
 }): JSX.Element | null {
-  const { orders = [] } = useOrders(buildQuery(auction, you, useApp().identity))
+  const { orders = [] } = useOrders(buildQuery(auction, you, useApp().identity, isStaff))
   const [first] = orders
   if (first === undefined) return null
   return (

@@ -133,7 +133,7 @@ export function FailButton({
       <button type="button" class="button" onClick={open}>{t`Mark as failed`}</button>
       {failing.value === step && (
         <Dialog title={t`Mark as failed`} onClose={close}>
-          <Form submit={t`Cancel the order`} onSubmit={fail}>
+          <Form submit={sendAgain.value ? t`Send again` : t`Cancel the order`} onSubmit={fail}>
             <TextField
               label={t`What went wrong?`}
               name="reason"
@@ -144,6 +144,9 @@ export function FailButton({
             />
             {offersRepeat && (
               <Checkbox label={t`Keep the purchase, and send the lot again`} checked={sendAgain} />
+            )}
+            {offersRepeat && !sendAgain.value && (
+              <p>{t`Otherwise the purchase is cancelled for good, and its payment is due back.`}</p>
             )}
           </Form>
         </Dialog>

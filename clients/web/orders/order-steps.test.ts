@@ -94,3 +94,20 @@ describe('AFTER14 what is owed', () => {
     expect(orderLine(orderIn('cancelled', ['SaleMade', 'PaymentRefused'])).text).toBe('No payment was taken.')
   })
 })
+
+describe('AFTER14 a lot that has not left', () => {
+  it.each([
+    ['staff', 'The organiser has put this lot on hold.'],
+    ['disputed', 'The lot is on hold because a payment is disputed.'],
+  ] as const)('gives the reason of its hold (%s), although another lot is unpaid', (hold, text) => {
+    const position = { toAsk: 900, toRefund: 0, writtenOff: 0, waiting: 0 }
+    const order = orderIn('paid', ['SaleMade', 'PaymentTaken'], { hold, due: 0, position })
+    expect(orderLine(order)).toMatchObject({ title: 'On hold', text })
+  })
+
+  it('is on its way only while the carrier has it', () => {
+    const packed = orderIn('prepared', [], { purchaseId: 'clock:p1', delivery: { method: 'shipping' } })
+    expect(orderLine(packed).title).toBe('Awaiting delivery')
+    expect(orderLine({ ...packed, withCarrier: true }).title).toBe('On its way')
+  })
+})

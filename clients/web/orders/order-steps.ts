@@ -106,6 +106,10 @@ export function stepsOf(order: SaleOrderBody): readonly OrderStep[] {
 
 export const isEnded = ({ state }: SaleOrderBody): boolean => state === 'delivered' || state === 'cancelled'
 
+/** Whether a packed parcel has yet to be taken by the carrier, who may also have refused it. */
+const awaitsCarrier = ({ delivery, purchaseId, state, withCarrier }: SaleOrderBody): boolean =>
+  state === 'prepared' && purchaseId !== undefined && delivery?.method === 'shipping' && !withCarrier
+
 /** How an order stands, in a few words for a list. */
 export function orderInWords(order: SaleOrderBody): string {
   const { collected, delivery, hold, sentAgainAs, simulated, state, waitsForStaff } = order
@@ -117,7 +121,7 @@ export function orderInWords(order: SaleOrderBody): string {
   const words: Readonly<Record<string, string>> = {
     created: t`Awaiting payment`,
     paid: t`Being packed`,
-    prepared: t`On its way`,
+    prepared: awaitsCarrier(order) ? t`Awaiting delivery` : t`On its way`,
     released: t`Being packed`,
     delivered: collected ? t`Collected` : t`Delivered`,
     returning: t`Refund in progress`,
@@ -143,18 +147,19 @@ function describeDue(order: SaleOrderBody): string {
   if (hold === 'unmatched' || unpaidReason === 'parked')
     return t`This lot may already be paid for. Please do not pay until the organiser has checked.`
   if (hold === 'address')
-    return t`The address has changed since the lot was packed. The organiser checks it before the lot is sent.`
+    return t`The address has changed since packing began. The organiser checks it before the lot is sent.`
   if (hold === 'lost') return t`The lot is lost or broken, and has been credited.`
   if (hold === 'credited')
     return t`The lot has been credited in full. The organiser decides whether it is sent.`
   if (hold === 'written_off') return t`The debt was written off, so the lot is not sent.`
+  // Paying would not end these holds, and what is due may be for another lot.
+  if (hold === 'staff') return t`The organiser has put this lot on hold.`
+  if (hold === 'disputed') return t`The lot is on hold because a payment is disputed.`
 
   const asked = findAsked(order)
   if (asked === undefined) return t`The invoice shows what is due.`
   if (asked === 0 && position?.waiting)
     return t`${money(position.waiting, currency)} is under review by the organiser, and is not due now.`
-  if (asked === 0 && (hold === 'staff' || hold === 'disputed'))
-    return t`Nothing is due, but the lot is on hold.`
   if (asked === 0)
     return hold ? t`Nothing is due. The order goes on when the invoice is issued.` : t`The lot is paid.`
 
@@ -210,9 +215,10 @@ function describeState(order: SaleOrderBody): StandingLine {
       return {
         tone: 'good',
         title,
-        text: waitsForStaff
-          ? t`The order is packed.`
-          : t`The order is with the carrier or is awaiting collection.`,
+        text:
+          waitsForStaff || awaitsCarrier(order)
+            ? t`The order is packed.`
+            : t`The order is with the carrier or is awaiting collection.`,
       }
     case 'delivered':
       return { title, ...describeHandedOver(order) }

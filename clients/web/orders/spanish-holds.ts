@@ -16,12 +16,12 @@ export const spanish: Readonly<Record<string, string>> = {
   'The payment is disputed: {0}.': 'El pago está en disputa: {0}.',
   'The shipping is not paid: {0}.': 'El envío no está pagado: {0}.',
   'On hold: {0}.': 'Retenido: {0}.',
-  'A payment of this buyer is disputed. Wait for the bank, collect the money, or release the lot.':
-    'Un pago de este comprador está en disputa. Espera al banco, cobra el importe o autoriza la salida del lote.',
-  'The address has changed since the lot was packed. Check it with the buyer, and label the parcel again.':
-    'La dirección ha cambiado desde que se embaló el lote. Compruébala con el comprador y vuelve a etiquetar el paquete.',
-  'The address has changed since the lot was packed. The organiser checks it before the lot is sent.':
-    'La dirección ha cambiado desde que se embaló el lote. La organización la comprueba antes de enviarlo.',
+  'A payment of this buyer is disputed. Wait for the bank, or release the lot. If the dispute is lost, collect the debt.':
+    'Un pago de este comprador está en disputa. Espera al banco o autoriza la salida del lote. Si se pierde la disputa, cobra la deuda.',
+  'The address has changed since packing began. Check it with the buyer, and label the parcel again.':
+    'La dirección ha cambiado desde que empezó el embalaje. Compruébala con el comprador y vuelve a etiquetar el paquete.',
+  'The address has changed since packing began. The organiser checks it before the lot is sent.':
+    'La dirección ha cambiado desde que empezó el embalaje. La organización la comprueba antes de enviar el lote.',
   'not paid': 'sin pagar',
   'written off': 'incobrable',
   'credited in full': 'abonado por completo',
@@ -45,6 +45,8 @@ export const spanish: Readonly<Record<string, string>> = {
   '“Mark as back in stock” cancels the purchase for good. “Send again” keeps the purchase and its payment, and starts a new order.':
     '«Marcar como devuelto al almacén» anula la compra de forma definitiva. «Enviar de nuevo» mantiene la compra y su pago, y abre un pedido nuevo.',
   'Keep the purchase, and send the lot again': 'Mantener la compra y enviar el lote de nuevo',
+  'Otherwise the purchase is cancelled for good, and its payment is due back.':
+    'De lo contrario, la compra se anula de forma definitiva y hay que devolver su pago.',
   'The purchase stays, and the lot goes out under a new order.':
     'La compra se mantiene y el lote sale con un pedido nuevo.',
   'View the new order': 'Ver el pedido nuevo',

@@ -89,7 +89,9 @@ export const spanish: Readonly<Record<string, string>> = {
   'The debt was written off, so the lot is not sent.':
     'La deuda se dio por incobrable, así que el lote no se envía.',
   'The invoice shows what is due.': 'La factura muestra el importe pendiente.',
-  'Nothing is due, but the lot is on hold.': 'No hay nada pendiente, pero el lote está retenido.',
+  'The organiser has put this lot on hold.': 'La organización ha retenido este lote.',
+  'The lot is on hold because a payment is disputed.':
+    'El lote está retenido porque un pago está en disputa.',
   'Nothing is due. The order goes on when the invoice is issued.':
     'No hay nada pendiente. El pedido continuará cuando se emita la factura.',
   'A delivery cannot be taken back.': 'Una entrega no se puede deshacer.',

@@ -104,7 +104,7 @@ const durationUnits = [
   ['minute', 60_000],
 ] as const
 
-function formatDuration(ms: number): string {
+export function formatDuration(ms: number): string {
   const [unit, unitMs] = durationUnits.find(([, size]) => ms > 0 && ms % size === 0) ?? ['second', 1_000]
   return (ms / unitMs).toLocaleString(locale, { style: 'unit', unit, unitDisplay: 'long' })
 }

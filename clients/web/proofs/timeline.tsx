@@ -6,7 +6,9 @@
  */
 import type { ComponentChildren, JSX } from 'preact'
 import type { PricedLot } from '../../../protocol/auctions/lot-prices.ts'
+import { isId } from '../../../protocol/ids.ts'
 import { detailsOf, type OpenedEntry } from '../../../protocol/ledger/entry.ts'
+import { maskEvent } from '../../../protocol/ledger/masked-subjects.ts'
 import { listDescriptions, type Promised, readItem, versionOf } from '../../../protocol/ledger/promised.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
@@ -17,8 +19,9 @@ import { trustedKeys } from './parts.ts'
 import './proofs.css'
 
 const ids = ['actor', 'object', 'auctionId', 'bidderId', 'sellerId', 'saleId', 'bookId']
+
 /** Longer timelines need `martillo audit`. */
-export const linesMax = 2_000
+const linesMax = 2_000
 
 type Line = OpenedEntry & { readonly fault?: string }
 
@@ -51,36 +54,64 @@ export function SavedKeysHint(): JSX.Element | null {
   )
 }
 
-interface TimelineProps {
-  readonly lines: readonly Line[]
-  /** The id being audited. It is left out of the lines, and other ids become links. */
-  readonly id?: string | undefined
-  /** For lines that do not include the lot's terms. */
-  readonly lot?: PricedLot | undefined
-}
-
-export function Timeline({ lines, id, lot }: TimelineProps): JSX.Element {
+/** The currency and units of each lot whose terms are among the lines, which are oldest first. */
+export function findPricing(lines: readonly Line[]): ReadonlyMap<unknown, PricedLot> {
   const lots = new Map<unknown, PricedLot>()
   for (const { event } of lines) {
     const multiplier = Number(event['multiplier'] ?? lots.get(event['auctionId'])?.multiplier ?? 1)
     if ('currency' in event) lots.set(event['auctionId'], { currency: String(event['currency']), multiplier })
   }
+  return lots
+}
+
+interface TimelineProps {
+  readonly lines: readonly Line[]
+  /** For lines that do not include the lot's terms. */
+  readonly lot?: PricedLot | undefined
+}
+
+export function Timeline({ lines, lot }: TimelineProps): JSX.Element {
+  const lots = findPricing(lines)
   return (
     <ol class="panel proof-lines">
       {lines.slice(0, linesMax).map((line, at) => (
-        <Entry key={at} line={line} id={id} lot={lot ?? lots.get(line.event['auctionId'])} />
+        <li key={at}>
+          <Entry
+            line={{ ...line, event: maskEvent(line.event) }}
+            lot={lot ?? lots.get(line.event['auctionId'])}
+          />
+        </li>
       ))}
+      {lines.length > linesMax && (
+        <li class="hint">{t`Only some entries are shown. Use “martillo audit” to list or export them all.`}</li>
+      )}
     </ol>
   )
 }
 
-function Entry({ line, id, lot }: Omit<TimelineProps, 'lines'> & { readonly line: Line }): JSX.Element {
+export function ProofMark({ isVerified }: { readonly isVerified: boolean }): JSX.Element {
+  return (
+    <span class={isVerified ? 'proof-mark' : 'proof-mark proof-failed'}>
+      <Icon name={isVerified ? 'check' : 'alert'} />
+      {isVerified ? t`Verified` : t`Not verified`}
+    </span>
+  )
+}
+
+interface EntryProps extends Pick<TimelineProps, 'lot'> {
+  readonly line: Line
+  /** The id being audited. It is left out of the line, and other ids become links. */
+  readonly id?: string
+}
+
+export function Entry({ line, id, lot }: EntryProps): JSX.Element {
   const { event, fault, position } = line
   // An auditor compares the page with an export, so an audit keeps the ledger's own names.
   const isAudit = id !== undefined
   function showValue(name: string, value: unknown): ComponentChildren {
-    if (isAudit && ids.includes(name))
-      return <a href={hashOf({ page: 'audit', id: String(value).split('/')[0] ?? '' })}>{String(value)}</a>
+    const [linked] = String(value).split('/')
+    if (isAudit && ids.includes(name) && isId(linked))
+      return <a href={hashOf({ page: 'audit', id: linked })}>{String(value)}</a>
     if (!isAudit || typeof value === 'number')
       return describeValue(name, value, { event, lot: lot ?? readPricing(event) })
     return typeof value === 'string' ? value : JSON.stringify(value)
@@ -88,14 +119,11 @@ function Entry({ line, id, lot }: Omit<TimelineProps, 'lines'> & { readonly line
   const title = String(event['act'] ?? event.type)
   const isVerified = fault === undefined
   return (
-    <li>
+    <>
       <div class="proof-head">
         <strong>{isAudit ? title : nameEvent(title)}</strong>
         <span class="hint">{`${utc(event.atMs)} · #${position}`}</span>
-        <span class={isVerified ? 'proof-mark' : 'proof-mark proof-failed'}>
-          <Icon name={isVerified ? 'check' : 'alert'} />
-          {isVerified ? t`Verified` : t`Not verified`}
-        </span>
+        <ProofMark isVerified={isVerified} />
       </div>
       {!isVerified && <p class="fault">{fault}</p>}
       <dl>
@@ -110,7 +138,7 @@ function Entry({ line, id, lot }: Omit<TimelineProps, 'lines'> & { readonly line
             </div>
           ))}
       </dl>
-    </li>
+    </>
   )
 }
 

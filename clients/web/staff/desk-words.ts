@@ -9,7 +9,7 @@ import type { BidSource } from '../../../protocol/sales/sale-modes.ts'
 import { isEnded, ProblemError } from '../../core/index.ts'
 import { numberOf } from '../auction/sale-lots.ts'
 import { shortBidMoney } from '../base/bid-money.ts'
-import { InputError, messageOf } from '../base/errors.ts'
+import { messageOf } from '../base/errors.ts'
 import { shortMoney } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { isSecret } from '../base/words.ts'
@@ -72,6 +72,9 @@ export function explainUnavailable(key: string, lot: AuctionView): string {
     return isEnded(lot)
       ? t`There are no more lots to open.`
       : t`Lot ${number} is still open. Sell or pass it first.`
+  // After a reload, the desk cannot tell that it paused this lot to ask for the buyer's paddle.
+  if (lot.status === 'paused' && lot.live && needsPaddle(lot))
+    return t`Lot ${number} is paused. To sell it, type the buyer’s paddle and press H.`
   if (lot.status !== 'open') return t`Lot ${number} is not open.`
   if (key === keyOfAct.hammer && lot.live) return t`There are no bids. Press P to pass the lot.`
   if (key === keyOfAct.undo) return t`There is no bid to retract.`
@@ -93,14 +96,6 @@ export function explainRefusal(error: unknown): string {
   if (isOutcomeUnknown(error))
     return t`The server did not confirm this, but it may have counted. Check the lot before you repeat it.`
   return (error instanceof ProblemError && refusals[error.problem.code]) || messageOf(error)
-}
-
-/** Rethrows a failure to reopen a lot, in words that say what to do instead. */
-export function explainReopening(error: unknown): never {
-  if (!(error instanceof ProblemError) || error.problem.code !== 'state_changed') throw error
-  throw new InputError(
-    t`This lot cannot be reopened: it is paid for, listed again or already open. Ask a manager to correct it under Money, in Results.`,
-  )
 }
 
 /** Adds a warning to a question about ending an auction, unless that end can be undone. */

@@ -120,7 +120,7 @@ function OfferForm({ auctionId, readOffer, onDone, children }: OfferFormProps): 
 }
 
 const noSecondChanceWords: Readonly<Record<NoSecondChance, string>> = {
-  no_other_bids: t`Nobody else bid on this lot.`,
+  no_other_bids: t`No other bidder is on record for this lot.`,
   nobody_eligible: t`None of the other bidders can be offered this lot.`,
   reserve_not_met: t`Without this buyer, the lot would not have reached its reserve.`,
   sold_again: t`This lot has been sold again.`,

@@ -49,6 +49,7 @@ export function Permitted({
 }
 
 const sectionPermissions: Readonly<Record<string, Permission>> = {
+  catalogue: 'lots.edit',
   guests: 'paddles.approve',
   print: 'papers.print',
   door: 'paddles.admit',
@@ -65,4 +66,4 @@ const sectionPermissions: Readonly<Record<string, Permission>> = {
 
 /** A page that is not listed is for those who run the whole sale. */
 export const permissionOfSection = (section = 'overview'): Permission =>
-  sectionPermissions[section] ?? 'lots.edit'
+  sectionPermissions[section] ?? 'sale.edit'

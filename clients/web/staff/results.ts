@@ -24,15 +24,17 @@ export const viaWords: Readonly<Record<string, string>> = {
   second_chance: t`Second chance`,
   after_sale: t`Sold after the sale`,
   second_one: t`Second one`,
-  paper: t`From paper`,
+  paper: t`From paper or a file`,
 }
 
-/** Includes the void purchases. */
+/** Includes the void purchases. An erased winner gets words in place of a name. */
 export async function listPurchases(http: HouseHttp, id: SaleId): Promise<readonly PurchaseBody[]> {
   const pages = await allPages<string, PurchasesBody>((query) =>
     apiOf(http).listPurchases({ id, query: { ...query, include: 'void' } }),
   )
-  return pages.flatMap((page) => page.purchases)
+  return pages
+    .flatMap((page) => page.purchases)
+    .map((one) => (one.isErased ? { ...one, name: t`Details erased` } : one))
 }
 
 export async function loadPurchases(http: HouseHttp, id: SaleId): Promise<readonly Purchase[]> {

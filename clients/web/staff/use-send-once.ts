@@ -4,7 +4,7 @@ import type { RequestId } from '../../../protocol/ids.ts'
 import { newId } from '../../core/index.ts'
 import { explainFailure, isOutcomeUnknown } from './failures.ts'
 
-type SendOnce = <Result>(request: object, send: (key: RequestId) => Promise<Result>) => Promise<Result>
+export type SendOnce = <Result>(request: object, send: (key: RequestId) => Promise<Result>) => Promise<Result>
 
 /** The returned function reuses its idempotency key while the request is the same and its outcome is unknown. */
 export function useSendOnce(): SendOnce {

@@ -91,7 +91,9 @@ function Lots({ show, ...props }: CatalogueStartProps & Pick<CataloguePageProps,
 
   const beside = (
     <>
-      <PublishButton {...props} isPrimary={false} />
+      <Permitted to="sale.edit">
+        <PublishButton {...props} isPrimary={false} />
+      </Permitted>
       <PublicLink sale={sale} />
     </>
   )
@@ -100,8 +102,10 @@ function Lots({ show, ...props }: CatalogueStartProps & Pick<CataloguePageProps,
       {hasLots && !isGrid.value && <ActionButton label={t`Edit in a table`} onPress={showGrid} />}
       <PanelButton title={t`Import a catalogue`} />
       {hasLots && <PanelButton title={t`Import a catalogue`} label={t`Add many pictures`} />}
-      <PanelButton title={t`Sections`} />
-      <DetailsButton {...props} />
+      <Permitted to="sale.edit">
+        <PanelButton title={t`Sections`} />
+        <DetailsButton {...props} />
+      </Permitted>
       {hasLots && <Downloads sale={sale} />}
     </>
   )
@@ -116,7 +120,9 @@ function Lots({ show, ...props }: CatalogueStartProps & Pick<CataloguePageProps,
     >
       <LotsPanel {...props} show={show} isGrid={isGrid} onEdit={edit} />
       <CatalogueImport app={app} sale={sale} />
-      <SectionsPanel {...props} />
+      <Permitted to="sale.edit">
+        <SectionsPanel {...props} />
+      </Permitted>
       {!findTraits(sale).isFundraiser && (
         <Permitted to="results.import">
           <PlatformExport sale={sale} />

@@ -22,7 +22,7 @@ import { formatTimeField, formatZone, readTimeField } from '../../staff/typed-va
 import { useHasMail } from '../mail-sending.tsx'
 import { Unreached } from '../unreached.tsx'
 import { ReasonField, readReason } from './form-parts.tsx'
-import { changeSale, listSkipped, refuseEarlierClose } from './whole-sale.ts'
+import { listSkipped, refuseEarlierClose, useSaleChange } from './whole-sale.ts'
 import { type CatalogueDialogProps, type CatalogueProps, useCatalogueDialog } from './with-catalogue.tsx'
 
 interface SaleTime {
@@ -107,6 +107,7 @@ interface FormProps extends CatalogueDialogProps {
 
 function DateForm({ catalogue: { lots, sale }, zone, times, main, retake, onClose }: FormProps): JSX.Element {
   const app = useApp()
+  const change = useSaleChange(sale, retake)
   const typed = useSignal(formatTimeField(main.atMs, zone))
   const reason = useSignal('')
   const tells = useSignal(false)
@@ -137,7 +138,7 @@ function DateForm({ catalogue: { lots, sale }, zone, times, main, retake, onClos
     const text = words.value.trim()
     if (tells.value && text === '') throw new FieldError('announcement', t`Write the announcement first.`)
     const body = { from: fromMs, to, ...readReason(reason.value, needsReason) }
-    const result = await changeSale(app, sale, 'move', body).catch(explain).finally(retake)
+    const result = await change('move', body).catch(explain)
     onClose()
     if (result.skippedCount > 0)
       app.say(t`The sale has its new date, but these lots keep their times: ${listSkipped(result)}.`, 'bad')

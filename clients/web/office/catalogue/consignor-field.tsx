@@ -2,8 +2,11 @@
 
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { ConsignorBody } from '../../../../protocol/office/billing/consignors.ts'
+import type { SaleId } from '../../../../protocol/ids.ts'
+import type { ConsignorBody, ConsignorsBody } from '../../../../protocol/office/billing/consignors.ts'
 import { nameKey } from '../../../../protocol/office/same-guest.ts'
+import type { StaffTermsBody } from '../../../../protocol/sales/catalogue-answers.ts'
+import { isPractice } from '../../../../protocol/sales/practice.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { t } from '../../base/text.ts'
 import type { Bound } from '../../base/ui/form.tsx'
@@ -14,25 +17,35 @@ import { ConsignorDialog } from '../settlement/consignors-page.tsx'
 import { lotLabels } from './lot-values.ts'
 
 /** The consignors whom the reader may see. */
-export interface Register {
-  readonly consignors: readonly ConsignorBody[]
+export interface Register extends ConsignorsBody {
   /** Returns the one consignor whose code or name a lot's field holds. */
   find(text?: string): ConsignorBody | undefined
 }
 
-function indexConsignors(consignors: readonly ConsignorBody[]): Register {
+function indexConsignors(listed: ConsignorsBody): Register {
+  const { consignors } = listed
   const byKey = new Map<string, ConsignorBody | undefined>()
   for (const one of consignors) {
     const key = nameKey(one.name)
     byKey.set(key, byKey.has(key) ? undefined : one)
   }
   const byCode = new Map(consignors.map((one) => [one.code?.toLowerCase(), one]))
-  return { consignors, find: (text = '') => byCode.get(text.toLowerCase()) ?? byKey.get(nameKey(text)) }
+  return { ...listed, find: (text = '') => byCode.get(text.toLowerCase()) ?? byKey.get(nameKey(text)) }
+}
+
+/** A lot keeps its consignor when their code or name changes, so its stored text must find that consignor. */
+export function followLot(
+  register: Register,
+  { keptConsignorId, private: fields }: StaffTermsBody,
+): Register {
+  if (keptConsignorId === undefined) return register
+  const kept = register.consignors.find(({ id }) => id === keptConsignorId)
+  return { ...register, find: (text) => (text === fields?.['consignor'] ? kept : register.find(text)) }
 }
 
 /** Returns `fallback` until the server has responded. */
-export function useRegister(fallback = indexConsignors([])): Register {
-  const { data } = useLive(async (http) => indexConsignors((await apiOf(http).listConsignors()).consignors))
+export function useRegister(fallback = indexConsignors({ consignors: [] })): Register {
+  const { data } = useLive(async (http) => indexConsignors(await apiOf(http).listConsignors()))
   return data ?? fallback
 }
 
@@ -41,6 +54,8 @@ interface ConsignorFieldProps {
   readonly register: Register
   /** The consignors that the sale's lots name. They come first, and need not be in the register. */
   readonly used: readonly string[]
+  /** Absent for a single item. */
+  readonly saleId: SaleId | undefined
   readonly currency: string
 }
 
@@ -59,15 +74,21 @@ function listOptions({ register, used, value }: ConsignorFieldProps): (readonly 
 
     const { code, name } = one
     const text = register.find(name) === one ? name : (code ?? name)
+
+    // The lot's text may be a former name or code of its consignor, which somebody else has now.
+    if (chosen !== undefined && one !== chosen && text === value.value) return []
     return [[one === chosen ? value.value : text, code ? `${name} (${code})` : name] as const]
   })
 }
 
 export function ConsignorField(props: ConsignorFieldProps): JSX.Element {
-  const { value } = props
+  const { register, saleId, value } = props
   const currency = useSignal(props.currency)
   const isAdding = useSignal(false)
-  const adding = useIsIndependent() ? [] : [[addNew, t`Add a consignor…`] as const]
+  const isIndependent = useIsIndependent()
+  // The register is real, so a consignor who was added in a rehearsal would outlive it.
+  const adding =
+    isIndependent || register.refusesNew || isPractice(saleId) ? [] : [[addNew, t`Add a consignor…`] as const]
   const choice = {
     get value(): string {
       return value.value

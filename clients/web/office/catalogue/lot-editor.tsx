@@ -29,7 +29,7 @@ import { useIsIndependent } from '../../staff/permissions.tsx'
 import { formatTimeField } from '../../staff/typed-values.ts'
 import { LoadedClassChoice } from './class-fields.tsx'
 import { ClosesWithField, planGroup } from './closes-with.tsx'
-import { ConsignorField, useRegister } from './consignor-field.tsx'
+import { ConsignorField, followLot, useRegister } from './consignor-field.tsx'
 import { describeConflict, ReasonField, readReason } from './form-parts.tsx'
 import { confirmVoiding, isIndependentSale, voidsHiddenBids } from './hidden-bids.ts'
 import { ClosingField, hasEnded, PrivateFields, PublicFields, SectionField } from './lot-fields.tsx'
@@ -94,17 +94,13 @@ export function LotEditor(props: LotEditorProps): JSX.Element {
   return <Loaded from={lot}>{(first) => <EditForm {...props} first={first} />}</Loaded>
 }
 
-function LotConsignor({
-  view,
-  value,
-}: {
-  readonly view: AuctionView
-  readonly value: Bound<string>
-}): JSX.Element {
+function LotConsignor({ terms, view, value }: StoredLot & { readonly value: Bound<string> }): JSX.Element {
   const saleId = lotOfId(view.id)?.saleId
-  const register = useRegister()
+  const register = followLot(useRegister(), terms)
   const used = useLive(async (http) => saleId && loadOutline(http, saleId), [saleId]).data?.consignors ?? []
-  return <ConsignorField value={value} register={register} used={used} currency={view.currency} />
+  return (
+    <ConsignorField value={value} register={register} used={used} saleId={saleId} currency={view.currency} />
+  )
 }
 
 /** Puts each upload in its stand-in's place, so that a second attempt continues where the first has failed. */
@@ -201,11 +197,11 @@ function EditForm({
   const { terms, view } = stored.value
   const edits = useEdits({ ...formatLot(terms), closesAt: formatTimeField(view.closesAt, zone) }, unsaved)
   const isOver = !view.draft && hasEnded(terms)
-  const showsReserve = isSellerOrOperator(app, view.sellerId)
   const images = edits.bind('images')
   const sender = useSender()
   const saleId = lotOfId(id)?.saleId
   const { isIndependent, sale } = useSaleOfLot(saleId)
+  const showsReserve = sale?.permissions?.includes('reserves.read') ?? isSellerOrOperator(app, view.sellerId)
 
   /** Takes over what is stored now. Throws if someone else has edited the lot. */
   async function refresh(): Promise<StaffTermsBody> {
@@ -301,7 +297,7 @@ function EditForm({
           isLocked={terms.hasBids && !('closesAt' in edits.changes)}
         />
       )}
-      <PrivateFields edits={edits} consignor={<LotConsignor view={view} value={edits.bind('consignor')} />} />
+      <PrivateFields edits={edits} consignor={<LotConsignor {...first} value={edits.bind('consignor')} />} />
       {!first.terms.hasBids && reasonField}
     </Form>
   )

@@ -24,6 +24,7 @@ import type { Lot } from '../../staff/catalogue.ts'
 import { ListBar, ListFilter } from '../../staff/list-bar.tsx'
 import { Menu } from '../../staff/menu.tsx'
 import { Link, ListPanel, Name } from '../../staff/parts.tsx'
+import { useMay } from '../../staff/permissions.tsx'
 import { Table } from '../../staff/table.tsx'
 import { formatRowTime } from '../../staff/typed-values.ts'
 import { hasEnded } from './lot-fields.tsx'
@@ -120,6 +121,7 @@ function LotList({
   onEdit,
 }: LotsPanelProps & { readonly rows: readonly Lot[] }): JSX.Element {
   const app = useApp()
+  const may = useMay()
   const { firstLots, sale } = catalogue
 
   async function withdraw({ terms, view }: Lot): Promise<void> {
@@ -144,13 +146,15 @@ function LotList({
         onPress={async () => await press(lot)}
       />
     )
+    const mayEdit = may('purchases.correct') || !['sold', 'passed'].includes(lot.view.status)
+    const mayWithdraw = may('lots.manage') && !hasEnded(lot.terms)
     return (
-      <Menu about={t`Lot ${lot.terms.lot}`} beside={button(t`Edit`, onEdit)}>
+      <Menu about={t`Lot ${lot.terms.lot}`} beside={mayEdit && button(t`Edit`, onEdit)}>
         <Link
           to={{ page: 'auction', id: lot.view.id }}
           label={lot.view.draft ? t`Preview` : t`Public page`}
         />
-        {lot.view.draft ? button(t`Delete`, remove) : !hasEnded(lot.terms) && button(t`Withdraw`, withdraw)}
+        {lot.view.draft ? button(t`Delete`, remove) : mayWithdraw && button(t`Withdraw`, withdraw)}
       </Menu>
     )
   }

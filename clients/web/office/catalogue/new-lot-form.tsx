@@ -207,6 +207,7 @@ function Fields({ edits, onPicture, outline, preparing, register, unsent, zone }
       value={edits.bind('consignor')}
       register={register}
       used={used}
+      saleId={sale.id}
       currency={sale.currency}
     />
   )

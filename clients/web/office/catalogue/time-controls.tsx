@@ -5,6 +5,7 @@ import { hasAuctioneer } from '../../../../protocol/sales/sale-kinds.ts'
 import { isEnded } from '../../../core/index.ts'
 import { findSection } from '../../auction/sale-words.ts'
 import { InputError } from '../../base/errors.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import { promiseMail } from '../../base/mail-promise.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -18,7 +19,7 @@ import { Menu } from '../../staff/menu.tsx'
 import { Permitted } from '../../staff/permissions.tsx'
 import { CloseLotsButton } from './close-lots.tsx'
 import { ReasonField, readReason } from './form-parts.tsx'
-import { changeSale, listSkipped } from './whole-sale.ts'
+import { changeSale, listSkipped, useSaleChange } from './whole-sale.ts'
 import { type CatalogueDialogProps, useCatalogueDialog } from './with-catalogue.tsx'
 
 interface TimeProps {
@@ -47,9 +48,8 @@ export function TimeControls(props: TimeProps): JSX.Element | false {
   const openExtend = () => open((seen) => <ExtendDialog {...seen} section={section} />)
   const openReopen = () => open((seen) => <ReopenDialog {...seen} section={section} />)
   const send = (action: 'pause' | 'resume') => () => changeSale(app, sale, action)
-  const isWhole = !section && (props.onlyExtends || sale.sections !== undefined)
   const extend = timed.some((view) => !isEnded(view)) && (
-    <ActionButton label={isWhole ? t`Extend everything` : t`Extend`} onPress={openExtend} />
+    <ActionButton label={section ? t`Extend` : t`Extend everything`} onPress={openExtend} />
   )
   if (props.onlyExtends) return extend
 
@@ -95,13 +95,12 @@ function readMinutes(name: string, text: string): number {
 function ExtendDialog({ catalogue, section, zone, retake, onClose }: DialogProps): JSX.Element {
   const app = useApp()
   const { lots, sale } = narrowCatalogue(catalogue, section)
+  const change = useSaleChange(sale, retake)
   const minutes = useSignal('10')
   const closes = lots.flatMap(({ view }) => (view.live || isEnded(view) ? [] : [view.closesAt]))
   async function extend(): Promise<void> {
     const byMs = readMinutes('minutes', minutes.value)
-    const { changed } = await changeSale(app, sale, 'extend', { byMs, ...(section && { section }) }).finally(
-      retake,
-    )
+    const { changed } = await change('extend', { byMs, ...(section && { section }) })
     if (changed === 0) throw new InputError(t`The lots have just closed. Use “Undo the close”.`)
     app.say(t`Lots extended: ${changed}.`, 'good')
     onClose()
@@ -121,17 +120,18 @@ function ExtendDialog({ catalogue, section, zone, retake, onClose }: DialogProps
 
 function ReopenDialog({ catalogue: { sale }, section, retake, onClose }: DialogProps): JSX.Element {
   const app = useApp()
+  const change = useSaleChange(sale, retake)
   const minutes = useSignal('10')
   const within = useSignal('30')
   const reason = useSignal('')
   const outcome = useSignal('')
   async function reopen(): Promise<void> {
-    const result = await changeSale(app, sale, 'reopen', {
+    const result = await change('reopen', {
       ...(section && { section }),
       endedWithinMs: readMinutes('within', within.value),
       forMs: readMinutes('minutes', minutes.value),
       reason: readReason(reason.value, true).reason ?? '',
-    }).finally(retake)
+    })
     const reopened = t`Lots reopened: ${result.changed}.`
     if (result.skippedCount > 0)
       outcome.value = `${reopened} ${t`These lots stay closed: ${listSkipped(result)}.`}`
@@ -151,6 +151,8 @@ function ReopenDialog({ catalogue: { sale }, section, retake, onClose }: DialogP
         <Form submit={t`Reopen the lots`} onSubmit={reopen}>
           <p>
             {t`The lots open again with their bids, and unpaid invoices for them are cancelled.`}{' '}
+            {isFeatureOn('kept_results') &&
+              t`A lot stays closed if it was paid for, collected, corrected or cancelled since.`}{' '}
             {promiseMail(t`Bidders who get e-mail alerts are told.`)}{' '}
             {tGuests`To tell every guest, use “Announce”.`}
           </p>

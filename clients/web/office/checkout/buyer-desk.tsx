@@ -26,6 +26,7 @@ import {
   StatusPill,
 } from '../../invoices/invoice-parts.tsx'
 import { describeLine, formatSigned, methodWords } from '../../invoices/words.ts'
+import { confirmUndoing } from '../../staff/confirm-undoing.ts'
 import { confirmDespiteDebts, DebtWarning } from '../../staff/debt-warning.tsx'
 import { balanceChanged, explainFailure, isOutcomeUnknown } from '../../staff/failures.ts'
 import { CappedWarning } from '../../staff/parts.tsx'
@@ -377,6 +378,16 @@ function Uninvoiced({ saleId, currency, buyer, retake }: BuyerDeskProps): JSX.El
     if (!(await app.ask({ person: nameBuyer(buyer), amount, text }, label))) return
     await setTaxExempt(app.http, saleId, bidderId, !taxExempt, undefined, { reinvoice: true }).finally(retake)
   }
+  async function remove(line: (typeof uninvoiced.lines)[number]): Promise<void> {
+    const isConfirmed = await confirmUndoing(app.ask, {
+      deed: t`Remove`,
+      goods: describeLine(line),
+      person: nameBuyer(buyer),
+      amount: formatSigned(line.total, currency),
+      effects: [t`It comes off the bill, and out of the sale’s totals.`],
+    })
+    if (isConfirmed) await removeInvoiceLine(app.http, saleId, line.id).finally(retake)
+  }
   function closeDialog(): void {
     isAdding.value = false
     retake().catch((error: unknown) => app.say(messageOf(error), 'bad'))
@@ -396,7 +407,7 @@ function Uninvoiced({ saleId, currency, buyer, retake }: BuyerDeskProps): JSX.El
                   class="button button-small"
                   label={t`Remove`}
                   about={describeLine(line)}
-                  onPress={() => removeInvoiceLine(app.http, saleId, line.id).finally(retake)}
+                  onPress={() => remove(line)}
                 />
               </LineRow>
             ))}

@@ -10,6 +10,7 @@ import {
 } from '../../../../protocol/office/billing/invoice-terms.ts'
 import type { InvoiceLineBody } from '../../../../protocol/office/billing/invoices.ts'
 import { addInvoiceLine } from '../../../core/billing/invoices.ts'
+import { isCharity } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
@@ -32,7 +33,7 @@ interface ExtraLineProps {
 export function ExtraLineDialog({ saleId, bidderId, currency, lots, onClose }: ExtraLineProps): JSX.Element {
   const { http } = useApp()
   const sendOnce = useSendOnce()
-  const kind = useSignal('shipping')
+  const kind = useSignal(isCharity() ? 'donation' : 'shipping')
   const amount = useSignal('')
   const description = useSignal('')
   const taxable = useSignal(false)

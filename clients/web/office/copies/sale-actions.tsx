@@ -150,7 +150,9 @@ function CopyForm({
       )}
       {!practice && lots.value !== 'none' && (
         <>
-          {!sale.practice && (
+          {sale.practice ? (
+            <p class="office-warning">{t`A practice sale has no reserves, so the copied lots will have none. To keep them, copy the real sale instead.`}</p>
+          ) : (
             <p class="hint">{t`Unsold lots move, so this sale can no longer sell them. Any open offer of one is withdrawn. Deleting the draft brings them back.`}</p>
           )}
           {changes.fields}

@@ -4,6 +4,7 @@ import type { JSX } from 'preact'
 import type { UnsoldLotsBody } from '../../../../protocol/office/copies.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
+import type { HouseHttp } from '../../../core/index.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -19,6 +20,8 @@ import { Menu } from '../../staff/menu.tsx'
 import { Panel, SelectField } from '../../staff/parts.tsx'
 import { RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
+import { loadProgress } from '../overview/sale-list.tsx'
+import { findStage } from '../overview/stage.ts'
 import { reportSkipped, useLotChanges } from './lot-changes.tsx'
 import { LotLink } from './lot-link.tsx'
 
@@ -74,25 +77,35 @@ export function DisposeButtons(props: LotsProps): JSX.Element {
   )
 }
 
+type Target = SaleBody & { readonly hasEnded: boolean }
+
+/** The sales that can take lots from this one. The ones that have ended come last. */
+async function loadTargets(http: HouseHttp, sale: SaleBody, nowMs: number): Promise<Target[]> {
+  const sales = (await loadHeldSales(http)).filter(
+    (one) =>
+      one.id !== sale.id &&
+      one.currency === sale.currency &&
+      !one.practice &&
+      !one.hidden &&
+      one.permissions?.includes('lots.edit'),
+  )
+  const progress = await loadProgress(http, sales)
+  return sales
+    .map((one) => {
+      const counts = progress.get(one.id)?.lotCounts
+      return { ...one, hasEnded: counts !== undefined && findStage(one, counts, nowMs) === 'settle' }
+    })
+    .sort((one, other) => Number(one.hasEnded) - Number(other.hasEnded))
+}
+
 function MoveForm({ sale, lots, onDone }: LotsProps & { readonly onDone: () => void }): JSX.Element {
   const app = useApp()
   const sendOnce = useCreateOnce()
   const to = useSignal('')
   const changes = useLotChanges()
-  const targets = useLive(
-    async (http) =>
-      (await loadHeldSales(http)).filter(
-        (one) =>
-          one.id !== sale.id &&
-          one.currency === sale.currency &&
-          !one.practice &&
-          !one.hidden &&
-          one.permissions?.includes('lots.edit'),
-      ),
-    [sale.id],
-  )
+  const targets = useLive((http) => loadTargets(http, sale, app.session.serverNowMs()), [sale.id])
+  const target = targets.data?.find(({ id }) => id === to.value)
   async function move(): Promise<void> {
-    const target = targets.data?.find(({ id }) => id === to.value)
     if (target === undefined) throw new FieldError('to', t`Choose the sale that gets the lots.`)
     const request = { to: target.id, lots: [...lots], ...changes.read() }
     const result = await sendOnce(request, (key) =>
@@ -114,8 +127,19 @@ function MoveForm({ sale, lots, onDone }: LotsProps & { readonly onDone: () => v
               label={t`Move to`}
               name="to"
               value={to}
-              options={[['', ''], ...sales.map(({ id, title }) => [id, title] as const)]}
+              options={[
+                ['', ''],
+                ...sales.map(
+                  ({ hasEnded, id, title }) => [id, hasEnded ? t`${title} (ended)` : title] as const,
+                ),
+              ]}
             />
+            {target?.hasEnded && (
+              <p
+                class="office-warning"
+                role="status"
+              >{t`That sale has ended. With these lots it runs again, and cannot be settled until they have ended too.`}</p>
+            )}
             {changes.fields}
           </Form>
         )

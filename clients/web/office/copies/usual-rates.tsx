@@ -46,6 +46,10 @@ export function useUsualRates(zone: string): {
   // The list leaves out the conditions.
   const full = useSnapshot(async () => (source ? await app.http.sale(source.id) : null), [source?.id])
   const all = source && formatSale(full.data?.id === source.id ? full.data : source, zone)
+  // A sale without increments of its own follows the default of its kind, and the new sale may be of another kind.
+  const hint = all?.increments.length
+    ? t`The new sale gets its currency, rates, increments and conditions.`
+    : t`The new sale gets its currency, rates and conditions.`
   const choice = {
     get value(): string {
       return source?.id ?? ''
@@ -66,7 +70,7 @@ export function useUsualRates(zone: string): {
             label={t`Take the rates from`}
             name="rates-from"
             value={choice}
-            hint={t`The new sale gets its currency, rates, increments and conditions.`}
+            hint={hint}
             options={[['', t`None`], ...sales.map(({ id, title }) => [id, title] as const)]}
           />
         )}

@@ -7,6 +7,7 @@ import type { DebtorsBody } from '../../../../protocol/office/billing/customers.
 import { measureFreeCredit } from '../../../../protocol/office/billing/position-terms.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { money } from '../../base/money-text.ts'
+import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { Loaded } from '../../base/ui/load.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
@@ -19,6 +20,7 @@ import { DueDepositsPanel } from '../checkout/deposit-refund.tsx'
 
 type Debtor = DebtorsBody['debtors'][number]
 type Customer = DebtorsBody['inCredit'][number]
+type SoldItem = NonNullable<DebtorsBody['uninvoicedItems']>[number]
 
 const ages = [t`Not overdue`, t`1–30 days`, t`31–60 days`, t`61–90 days`, t`Over 90 days`]
 
@@ -26,7 +28,7 @@ const keyOf = ({ currency, personId }: Customer): string => `${personId} ${curre
 const showUnlessZero = (amount: number | undefined, currency: string): string =>
   amount ? money(amount, currency) : ''
 
-const showName = ({ name, personId }: Customer): JSX.Element => (
+const showName = ({ name, personId }: Customer | SoldItem): JSX.Element => (
   <PersonLink id={personId}>{name ?? personId}</PersonLink>
 )
 
@@ -49,6 +51,34 @@ const showCredit = (customer: Customer): JSX.Element => (
   </div>
 )
 
+interface UninvoicedItemsProps {
+  readonly items: readonly SoldItem[]
+  readonly hasEarlier: boolean
+}
+
+function UninvoicedItems({ items, hasEarlier }: UninvoicedItemsProps): JSX.Element {
+  return (
+    <Panel title={t`Single items without an invoice`}>
+      <p class="hint">{t`These may have been paid for elsewhere, so they are in no balance. Opening an item issues its invoice.`}</p>
+      <Table<SoldItem>
+        rows={items}
+        keyOf={({ bookId, personId }) => `${bookId} ${personId}`}
+        empty={t`No customers to show.`}
+        columns={[
+          [
+            t`Item`,
+            ({ bookId, title }) => <a href={hashOf({ page: 'auction', id: bookId })}>{title}</a>,
+            'title',
+          ],
+          [t`Buyer`, showName],
+          [t`Amount`, ({ amount, currency }) => money(amount, currency), 'figure'],
+        ]}
+      />
+      {hasEarlier && <p class="hint">{t`Only the latest items are listed.`}</p>}
+    </Panel>
+  )
+}
+
 export function BalancesPage(): JSX.Element {
   const load = useLive((http) => apiOf(http).listDebtors())
   const search = useSignal('')
@@ -61,7 +91,7 @@ export function BalancesPage(): JSX.Element {
       <PageHead title={t`Balances`} />
       <ListBar label={t`Find a customer`} search={search} />
       <Loaded from={load}>
-        {({ debtors, deposits = [], inCredit, totals }) => (
+        {({ debtors, deposits = [], hasEarlierItems, inCredit, totals, uninvoicedItems }) => (
           <>
             {deposits.map((inSale) => (
               <DueDepositsPanel
@@ -121,6 +151,12 @@ export function BalancesPage(): JSX.Element {
                 ]}
               />
             </Panel>
+            {uninvoicedItems && (
+              <UninvoicedItems
+                items={uninvoicedItems.filter(isWanted)}
+                hasEarlier={hasEarlierItems === true}
+              />
+            )}
           </>
         )}
       </Loaded>

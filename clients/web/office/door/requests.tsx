@@ -14,6 +14,7 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { describePledge } from '../../invoices/giving-words.ts'
+import { confirmUndoing } from '../../staff/confirm-undoing.ts'
 import { useOpenDialog } from '../../staff/dialog-host.tsx'
 import { Permitted, useMay } from '../../staff/permissions.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
@@ -104,6 +105,19 @@ function WaitingPledge({ sale, pledge }: WaitingProps & { readonly pledge: Pledg
     if (await app.ask({ person: name, amount: sum, text }, t`Approve`))
       await apiOf(http).approvePledge({ id: sale.id, pledgeId: id })
   }
+  async function decline(): Promise<void> {
+    const effects = [t`The pledge is cancelled.`]
+    if (
+      await confirmUndoing(app.ask, {
+        deed: t`Decline`,
+        goods: describePledge(pledge),
+        person: name,
+        amount: sum,
+        effects,
+      })
+    )
+      await cancelPledge(http, sale.id, pledge)
+  }
 
   const open = useOpenDialog()
   function showBlock(close: () => void): JSX.Element {
@@ -145,7 +159,7 @@ function WaitingPledge({ sale, pledge }: WaitingProps & { readonly pledge: Pledg
   return (
     <TaskRow id={id} title={title} note={note}>
       <ActionButton label={t`Approve`} about={about} onPress={approve} />
-      <ActionButton label={t`Decline`} about={about} onPress={() => cancelPledge(http, sale.id, pledge)} />
+      <ActionButton label={t`Decline`} about={about} onPress={decline} />
     </TaskRow>
   )
 }

@@ -17,6 +17,7 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
+import { isEmpty, useEdits } from '../../staff/edits.ts'
 import { tGuests } from '../../staff/house-words.ts'
 import { formatAmountField, readAmountField, readPercent } from '../../staff/typed-values.ts'
 import { CollectionFields } from '../catalogue/collection-fields.tsx'
@@ -59,29 +60,40 @@ export function GuestSettingsButton(props: Pick<SettingsProps, 'sale'>): JSX.Ele
   return <SettingsButton {...props} label={tGuests`Numbers and limits for guests`} form={GuestForm} />
 }
 
+function readFirstPaddle(text: string): number | null {
+  if (!/^([1-9]\d*)?$/.test(text) || Number(text) > selfPaddlesFromMax)
+    throw new FieldError('first', t`Enter a whole number from 1 to ${selfPaddlesFromMax}.`)
+  return Number(text) || null
+}
+
 function GuestForm({ sale, onSaved }: SettingsProps): JSX.Element {
   const { http } = useApp()
   const { currency } = sale
-  const first = useSignal(String(sale.selfPaddlesFrom ?? ''))
-  const plausible = useSignal(formatAmountField(sale.plausibleAmount, currency))
-  const refusesBids = useSignal(sale.refusesImplausibleBids === true)
+  const { bind, changes } = useEdits({
+    first: String(sale.selfPaddlesFrom ?? ''),
+    plausible: formatAmountField(sale.plausibleAmount, currency),
+    refusesBids: sale.refusesImplausibleBids === true,
+  })
+
   async function save(): Promise<void> {
-    const text = first.value.trim()
-    if (!/^([1-9]\d*)?$/.test(text) || Number(text) > selfPaddlesFromMax)
-      throw new FieldError('first', t`Enter a whole number from 1 to ${selfPaddlesFromMax}.`)
-    await http.editSale(sale.id, {
-      selfPaddlesFrom: Number(text) || null,
-      plausibleAmount: readAmountField('plausible', plausible.value, currency),
-      refusesImplausibleBids: refusesBids.value || null,
-    })
+    const { first, plausible, refusesBids } = changes
+    if (!isEmpty(changes))
+      await http.editSale(sale.id, {
+        ...(first !== undefined && { selfPaddlesFrom: readFirstPaddle(first.trim()) }),
+        ...(plausible !== undefined && {
+          plausibleAmount: readAmountField('plausible', plausible, currency),
+        }),
+        ...(refusesBids !== undefined && { refusesImplausibleBids: refusesBids || null }),
+      })
     onSaved()
   }
+
   return (
     <Form submit={t`Save`} onSubmit={save}>
       <TextField
         label={tGuests`First number for guests who register themselves`}
         name="first"
-        value={first}
+        value={bind('first')}
         inputMode="numeric"
         optional
         hint={t`Choose a number above your printed paddles.`}
@@ -89,12 +101,12 @@ function GuestForm({ sale, onSaved }: SettingsProps): JSX.Element {
       <TextField
         label={t`Pledges wait for staff above`}
         name="plausible"
-        value={plausible}
+        value={bind('plausible')}
         inputMode="decimal"
         optional
         hint={tGuests`For all of one guest’s pledges together. Default: ${money(findPlausibleAmount({ currency }), currency)}.`}
       />
-      <Checkbox label={t`Also refuse implausible bids`} checked={refusesBids} />
+      <Checkbox label={t`Also refuse implausible bids`} checked={bind('refusesBids')} />
       <p class="hint">{tGuests`These are jumps above that amount and above ten times the opening bid. To allow one, set a limit on that guest’s page.`}</p>
     </Form>
   )
@@ -111,33 +123,41 @@ function CheckoutForm({ sale, onSaved }: SettingsProps): JSX.Element {
   const { http } = useApp()
   const { cardFee, currency } = sale
   const usual = findCardFee({ currency })
-  const collection = useSignal(sale.collection ?? '')
-  const isPublic = useSignal(sale.showsCollection === true)
-  const rate = useSignal(cardFee ? formatPercent(cardFee.basisPoints) : '')
-  const fixed = useSignal(formatAmountField(cardFee?.fixed || undefined, currency))
-  async function save(): Promise<void> {
-    const fee = {
-      basisPoints: readPercent('rate', rate.value || '0', 2),
-      fixed: readAmountField('fixed', fixed.value, currency) ?? 0,
-    }
-    if (fee.basisPoints > cardFeeBasisPointsMax)
+  const { bind, changes, values } = useEdits({
+    collection: sale.collection ?? '',
+    isPublic: sale.showsCollection === true,
+    rate: cardFee ? formatPercent(cardFee.basisPoints) : '',
+    fixed: formatAmountField(cardFee?.fixed || undefined, currency),
+  })
+
+  function readCardFee(): NonNullable<SaleBody['cardFee']> | null {
+    if ((values.rate + values.fixed).trim() === '') return null
+    const basisPoints = readPercent('rate', values.rate || '0', 2)
+    if (basisPoints > cardFeeBasisPointsMax)
       throw new FieldError('rate', t`Enter at most ${cardFeeBasisPointsMax / 100}%.`)
-    await http.editSale(sale.id, {
-      collection: collection.value.trim() || null,
-      showsCollection: isPublic.value || null,
-      cardFee: (rate.value + fixed.value).trim() === '' ? null : fee,
-    })
+    return { basisPoints, fixed: readAmountField('fixed', values.fixed, currency) ?? 0 }
+  }
+
+  async function save(): Promise<void> {
+    const { collection, fixed, isPublic, rate } = changes
+    if (!isEmpty(changes))
+      await http.editSale(sale.id, {
+        ...(collection !== undefined && { collection: collection.trim() || null }),
+        ...(isPublic !== undefined && { showsCollection: isPublic || null }),
+        ...((rate ?? fixed) !== undefined && { cardFee: readCardFee() }),
+      })
     onSaved()
   }
+
   return (
     <Form submit={t`Save`} onSubmit={save}>
-      <CollectionFields text={collection} isPublic={isPublic} />
+      <CollectionFields text={bind('collection')} isPublic={bind('isPublic')} />
       <div class="field-pair">
-        <TextField label={t`Card fee (%)`} name="rate" value={rate} inputMode="decimal" optional />
+        <TextField label={t`Card fee (%)`} name="rate" value={bind('rate')} inputMode="decimal" optional />
         <TextField
           label={t`Card fee for each payment`}
           name="fixed"
-          value={fixed}
+          value={bind('fixed')}
           inputMode="decimal"
           optional
         />

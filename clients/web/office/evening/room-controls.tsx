@@ -16,6 +16,7 @@ import { useLive } from '../../base/ui/use-live.ts'
 import { useAnnouncement } from '../../evening/announcement-bar.tsx'
 import { nameTotal, tGuests } from '../../staff/house-words.ts'
 import { Panel } from '../../staff/parts.tsx'
+import { useSendOnce } from '../../staff/use-send-once.ts'
 import { useHasMail } from '../mail-sending.tsx'
 import { Unreached } from '../unreached.tsx'
 import '../../base/ui/segments.css'
@@ -75,6 +76,7 @@ function Announce({
   readonly evening: EveningBody | undefined
 }): JSX.Element {
   const app = useApp()
+  const sendOnce = useSendOnce()
   const byMail = useSignal(false)
   const wasMailed = useSignal(false)
   const shown = useAnnouncement(evening)
@@ -85,7 +87,8 @@ function Announce({
       ? t`E-mail “${text.value}”? In a practice sale, only staff get e-mail.`
       : tGuests`E-mail “${text.value}” to every guest? An e-mail cannot be taken back.`
     if (byMail.value && !(await app.ask(question, t`Announce`))) return
-    await apiOf(app.http).announceSale({ id: saleId, body: { text: text.value, email: byMail.value } })
+    const body = { text: text.value, email: byMail.value }
+    await sendOnce(body, (key) => apiOf(app.http).announceSale({ id: saleId, body, idempotencyKey: key }))
     text.value = ''
     wasMailed.value = byMail.value
     byMail.value = false

@@ -7,19 +7,27 @@ import {
   givingTextLengthMax,
   givingTitleLengthMax,
 } from '../../../../protocol/office/billing/giving-terms.ts'
-import { removeAppeal, removeItem, saveAppeal, saveItem, setGiving } from '../../../core/billing/giving.ts'
+import {
+  getGiving,
+  removeAppeal,
+  removeItem,
+  saveAppeal,
+  saveItem,
+  setGiving,
+} from '../../../core/billing/giving.ts'
 import { money, plainAmount } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { readQuantity, readRequiredAmount } from '../../giving/typed.ts'
-import { useEdits } from '../../staff/edits.ts'
+import { type Edits, isEmpty, useEdits } from '../../staff/edits.ts'
 import { tGuests } from '../../staff/house-words.ts'
 import { Menu } from '../../staff/menu.tsx'
 import { Panel } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { readAmountField } from '../../staff/typed-values.ts'
+import { useSendOnce } from '../../staff/use-send-once.ts'
 
 interface OfferingsProps {
   readonly saleId: string
@@ -37,8 +45,12 @@ function DonationSettings({ saleId, giving }: OfferingsProps): JSX.Element {
   const goal = edits.bind('goal')
 
   async function save(): Promise<string> {
-    const request = { donations: donations.value, goal: readAmountField('goal', goal.value, currency) ?? 0 }
-    await setGiving(app.http, saleId, request)
+    const { goal: typed, ...others } = edits.changes
+    const request = {
+      ...others,
+      ...(typed !== undefined && { goal: readAmountField('goal', typed, currency) ?? 0 }),
+    }
+    if (!isEmpty(request)) await setGiving(app.http, saleId, request)
     edits.clear()
     return t`Saved.`
   }
@@ -167,37 +179,45 @@ interface Described {
   readonly open: boolean
 }
 
-interface OfferingDialogProps extends Pick<EditorProps<Described>, 'known' | 'onClose'> {
+const formatDescribed = (known: Described | undefined): Required<Described> => ({
+  title: known?.title ?? '',
+  description: known?.description ?? '',
+  open: known?.open ?? true,
+})
+
+function readDescribed({ description, open, title }: Required<Described>): Described {
+  if (title.trim() === '') throw new FieldError('title', t`Enter a title.`)
+  return { title, open, ...(description.trim() && { description: description.trim() }) }
+}
+
+interface OfferingDialogProps extends Pick<Edits<Required<Described>>, 'bind'> {
   readonly heading: string
-  readonly save: (described: Described) => Promise<unknown>
+  /** Saving replaces the whole record, so it lays the edits over the latest version. */
+  readonly save: () => Promise<unknown>
+  readonly onClose: () => void
   readonly children: ComponentChildren
 }
 
 /** The fields that appeals and items share, around their own. */
-function OfferingDialog({ heading, known, save, onClose, children }: OfferingDialogProps): JSX.Element {
-  const title = useSignal(known?.title ?? '')
-  const text = useSignal(known?.description ?? '')
-  const open = useSignal(known?.open ?? true)
+function OfferingDialog({ heading, bind, save, onClose, children }: OfferingDialogProps): JSX.Element {
   async function submit(): Promise<void> {
-    if (title.value.trim() === '') throw new FieldError('title', t`Enter a title.`)
-    const description = text.value.trim()
-    await save({ title: title.value, open: open.value, ...(description && { description }) })
+    await save()
     onClose()
   }
   return (
-    <Dialog title={known?.title ?? heading} onClose={onClose}>
+    <Dialog title={heading} onClose={onClose}>
       <Form submit={t`Save`} onSubmit={submit}>
-        <TextField label={t`Title`} name="title" value={title} maxLength={givingTitleLengthMax} />
+        <TextField label={t`Title`} name="title" value={bind('title')} maxLength={givingTitleLengthMax} />
         <TextField
           label={t`Description`}
           name="description"
-          value={text}
+          value={bind('description')}
           rows={3}
           maxLength={givingTextLengthMax}
           optional
         />
         {children}
-        <Checkbox label={tGuests`Show it to guests`} checked={open} />
+        <Checkbox label={tGuests`Show it to guests`} checked={bind('open')} />
       </Form>
     </Dialog>
   )
@@ -205,13 +225,22 @@ function OfferingDialog({ heading, known, save, onClose, children }: OfferingDia
 
 function AppealDialog({ saleId, currency, known, onClose }: EditorProps<AppealBody>): JSX.Element {
   const { http } = useApp()
-  const goal = useSignal(formatField(known?.goal, currency))
-  const lines = known?.levels.map(({ amount, label }) =>
-    [plainAmount(amount, currency), ...(label ? [label] : [])].join(': '),
-  )
-  const text = useSignal(lines?.join('\n') ?? '')
-  function save(described: Described): Promise<unknown> {
-    const levels = text.value
+  const sendOnce = useSendOnce()
+  const format = (appeal: AppealBody | undefined) => ({
+    ...formatDescribed(appeal),
+    goal: formatField(appeal?.goal, currency),
+    levels: (appeal?.levels ?? [])
+      .map(({ amount, label }) => [plainAmount(amount, currency), ...(label ? [label] : [])].join(': '))
+      .join('\n'),
+  })
+  const { bind, changes } = useEdits(format(known))
+
+  async function save(): Promise<unknown> {
+    const latest = known && (await getGiving(http, saleId)).appeals.find(({ id }) => id === known.id)
+    const values = { ...format(latest ?? known), ...changes }
+
+    const described = readDescribed(values)
+    const levels = values.levels
       .split('\n')
       .filter((line) => line.trim() !== '')
       .map((line) => {
@@ -221,20 +250,21 @@ function AppealDialog({ saleId, currency, known, onClose }: EditorProps<AppealBo
       })
     if (levels.length > appealLevelsMax)
       throw new FieldError('levels', t`Enter at most ${appealLevelsMax} levels.`)
-    const aim = readAmountField('goal', goal.value, currency)
-    return saveAppeal(http, saleId, { ...described, levels, ...(aim ? { goal: aim } : {}) }, known?.id)
+    const aim = readAmountField('goal', values.goal, currency)
+    const request = { ...described, levels, ...(aim ? { goal: aim } : {}) }
+    return sendOnce(request, (key) => saveAppeal(http, saleId, request, known?.id, key))
   }
   return (
-    <OfferingDialog heading={t`Add an appeal`} known={known} save={save} onClose={onClose}>
+    <OfferingDialog heading={known?.title ?? t`Add an appeal`} bind={bind} save={save} onClose={onClose}>
       <TextField
         label={t`Levels`}
         name="levels"
-        value={text}
+        value={bind('levels')}
         rows={4}
         optional
         hint={t`One amount on each line. After a colon you can say what it pays for, as in “250: A month of meals”.`}
       />
-      <TextField label={t`Goal`} name="goal" value={goal} inputMode="decimal" optional />
+      <TextField label={t`Goal`} name="goal" value={bind('goal')} inputMode="decimal" optional />
     </OfferingDialog>
   )
 }
@@ -247,29 +277,40 @@ function ItemDialog({
   onClose,
 }: EditorProps<SaleItemBody> & { readonly hasTax: boolean }): JSX.Element {
   const { http } = useApp()
-  const price = useSignal(formatField(known?.price, currency))
-  const value = useSignal(formatField(known?.value, currency))
-  const stock = useSignal(String(known?.stock ?? ''))
-  const perPerson = useSignal(String(known?.perPerson ?? ''))
-  const taxable = useSignal(known?.taxable ?? true)
-  function save(described: Described): Promise<unknown> {
+  const sendOnce = useSendOnce()
+  const format = (item: SaleItemBody | undefined) => ({
+    ...formatDescribed(item),
+    price: formatField(item?.price, currency),
+    value: formatField(item?.value, currency),
+    stock: String(item?.stock ?? ''),
+    perPerson: String(item?.perPerson ?? ''),
+    taxable: item?.taxable ?? true,
+  })
+  const { bind, changes } = useEdits(format(known))
+
+  async function save(): Promise<unknown> {
+    const latest = known && (await getGiving(http, saleId)).items.find(({ id }) => id === known.id)
+    const values = { ...format(latest ?? known), ...changes }
+
+    const { perPerson, stock } = values
     const terms = {
-      ...described,
-      price: readRequiredAmount('price', price.value, currency),
-      taxable: taxable.value,
-      ...(perPerson.value.trim() !== '' && { perPerson: readQuantity('perPerson', perPerson.value) }),
+      ...readDescribed(values),
+      price: readRequiredAmount('price', values.price, currency),
+      taxable: values.taxable,
+      ...(perPerson.trim() !== '' && { perPerson: readQuantity('perPerson', perPerson) }),
     }
-    const units = stock.value.trim() !== '' && { stock: readQuantity('stock', stock.value, known?.sold ?? 0) }
-    const worth = readAmountField('value', value.value, currency)
-    return saveItem(http, saleId, { ...terms, ...units, ...(worth !== null && { value: worth }) }, known?.id)
+    const units = stock.trim() !== '' && { stock: readQuantity('stock', stock, latest?.sold ?? 0) }
+    const worth = readAmountField('value', values.value, currency)
+    const request = { ...terms, ...units, ...(worth !== null && { value: worth }) }
+    return sendOnce(request, (key) => saveItem(http, saleId, request, known?.id, key))
   }
   return (
-    <OfferingDialog heading={t`Add an item`} known={known} save={save} onClose={onClose}>
-      <TextField label={t`Price`} name="price" value={price} inputMode="decimal" />
+    <OfferingDialog heading={known?.title ?? t`Add an item`} bind={bind} save={save} onClose={onClose}>
+      <TextField label={t`Price`} name="price" value={bind('price')} inputMode="decimal" />
       <TextField
         label={t`Stock`}
         name="stock"
-        value={stock}
+        value={bind('stock')}
         inputMode="numeric"
         optional
         hint={t`Leave it empty if there is no limit.`}
@@ -277,19 +318,19 @@ function ItemDialog({
       <TextField
         label={tGuests`Limit for each guest`}
         name="perPerson"
-        value={perPerson}
+        value={bind('perPerson')}
         inputMode="numeric"
         optional
       />
       <TextField
         label={t`Value`}
         name="value"
-        value={value}
+        value={bind('value')}
         inputMode="decimal"
         optional
         hint={t`The receipt shows what was paid above this value as a gift.`}
       />
-      {hasTax && <Checkbox label={t`Apply the sale’s tax rate`} checked={taxable} />}
+      {hasTax && <Checkbox label={t`Apply the sale’s tax rate`} checked={bind('taxable')} />}
     </OfferingDialog>
   )
 }

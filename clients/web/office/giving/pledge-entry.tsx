@@ -49,8 +49,8 @@ interface PledgeEntryProps {
 
 export function PledgeEntry({ saleId, giving }: PledgeEntryProps): JSX.Element {
   const { appeals, currency, items } = giving
-  const target = useSignal(appeals.findLast(({ open }) => open)?.id ?? '')
   const amount = useSignal('')
+  const target = useTarget(appeals, amount.value !== '')
   const quantity = useSignal('1')
   const confirm = useAmountCheck(giving)
   const paddleInput = useRef<HTMLInputElement>(null)
@@ -76,6 +76,8 @@ export function PledgeEntry({ saleId, giving }: PledgeEntryProps): JSX.Element {
     const paddles = readPaddleNumbers('paddle', input.value)
     const question = confirm(wanted, paddles)
     if (question && !(await question)) return
+    // A pledge for an appeal counts as choosing it, so that retyping the amount cannot move the run to another one.
+    if (appeal) target.value = appeal.id
     for (const paddle of paddles) add({ paddle, wanted, summary })
     input.value = ''
     input.focus()
@@ -131,6 +133,24 @@ export function PledgeEntry({ saleId, giving }: PledgeEntryProps): JSX.Element {
       {log}
     </Panel>
   )
+}
+
+/**
+ * The appeal or item that the pledges are for, or '' for a plain donation. It follows the latest open appeal until the clerk
+ * chooses one or has an amount, so that it never changes in the middle of a run of pledges.
+ */
+function useTarget(appeals: GivingBody['appeals'], hasAmount: boolean): Bound<string> {
+  const chosen = useSignal<string | undefined>(undefined)
+  const suggested = useRef('')
+  if (!hasAmount) suggested.current = appeals.findLast(({ open }) => open)?.id ?? ''
+  return {
+    get value(): string {
+      return chosen.value ?? suggested.current
+    },
+    set value(id: string) {
+      chosen.value = id
+    },
+  }
 }
 
 /** Asks once about a typed amount that may have too many zeros. Other entries get `undefined`, and do not wait. */

@@ -2,10 +2,12 @@
 
 import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { isId, type SubjectId } from '../../../../protocol/ids.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { BlocksBody } from '../../../../protocol/sales/sale-answers.ts'
+import { isUserId } from '../../../../protocol/user-ids.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { allPages } from '../../base/all-pages.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import { houseUrlOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -18,6 +20,14 @@ import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 import { momentInWords } from '../../base/words.ts'
 import { ActPreview } from '../../staff/act-preview.tsx'
 import { Panel } from '../../staff/parts.tsx'
+import {
+  type FindCandidates,
+  findBuyers,
+  findStaff,
+  nameMatch,
+  PersonField,
+  warnOfNoMatch,
+} from '../../staff/person-field.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
 import { Table } from '../../staff/table.tsx'
 import { askToCheckWebhooks } from './webhooks-to-check.ts'
@@ -27,6 +37,9 @@ const roles = [
   ['bidder', t`Bidder`],
   ['operator', t`Operator`],
 ] as const
+
+const findAnybody: FindCandidates = async (http, typed) =>
+  (await Promise.all([findStaff(http, typed), findBuyers(http, typed)])).flat()
 
 export function AccountField({ account }: { readonly account: Signal<string> }): JSX.Element {
   return <TextField label={t`Account name`} name="account" value={account} inputMode="email" required />
@@ -78,36 +91,53 @@ export function RevokePanel(): JSX.Element {
   const account = useSignal('')
   async function revoke(): Promise<string | undefined> {
     const subject = readAccount(account)
-    if (!(await app.ask(t`Revoke all links and tokens of ${subject}?`, t`Revoke`))) return undefined
-    const { siteWebhooks } = await app.http.revokeTokens({ subject })
-    const done = t`${subject} is signed out everywhere.`
+    // An older server would revoke in place of a dry run.
+    const trial = isFeatureOn('named_acts')
+      ? await app.http.revokeTokens({ subject, dryRun: true })
+      : undefined
+    const question =
+      trial && !trial.matched
+        ? warnOfNoMatch(subject)
+        : t`Revoke all links and tokens of ${trial?.matched ? nameMatch(trial.matched) : subject}?`
+    if (!(await app.ask(question, t`Revoke`))) return undefined
+
+    const { matched, siteWebhooks } = await app.http.revokeTokens({ subject })
+    const done = matched
+      ? t`${nameMatch(matched)} is signed out everywhere.`
+      : t`Nobody on record matches ${subject}. Any token with exactly this id is revoked.`
     return siteWebhooks === undefined ? done : `${done} ${askToCheckWebhooks(siteWebhooks)}`
   }
   return (
     <Panel title={t`Revoke access`}>
       <Form submit={t`Revoke`} onSubmit={revoke}>
-        <AccountField account={account} />
+        <PersonField value={account} find={findAnybody} />
       </Form>
     </Panel>
   )
 }
 
 export function BlocksPanel(): JSX.Element {
-  const { http } = useApp()
+  const { ask, http } = useApp()
   const account = useSignal('')
   const reason = useSignal('')
   const list = useLive((http) => allPages<SubjectId, BlocksBody>((query) => http.blocked(query)))
   const preview = useSnapshot(async () => {
     const bidderId = readAccount(account)
-    return isId(bidderId)
+    return isUserId(bidderId)
       ? (await apiOf(http).blockBidder({ body: { bidderId, dryRun: true } })).preview
       : undefined
   }, [account.value]).data
-  async function block(): Promise<string> {
-    await http.blockBidder({ bidderId: readAccount(account), reason: reason.value })
+  async function block(): Promise<string | undefined> {
+    const bidderId = readAccount(account)
+    const trial = await http.blockBidder({ bidderId, dryRun: true })
+    if (!trial.matched && !(await ask(warnOfNoMatch(bidderId), t`Block anyway`))) return undefined
+
+    const { matched } = await http.blockBidder({ bidderId, reason: reason.value })
     account.value = ''
     reason.value = ''
-    return t`Saved.`
+    return matched
+      ? t`${nameMatch(matched)} is blocked from all sales.`
+      : t`Nobody on record matches ${bidderId}. The id is on the list.`
   }
   return (
     <Panel title={t`Blocked bidders`}>
@@ -123,6 +153,7 @@ export function BlocksPanel(): JSX.Element {
                 ({ bidderId, name }) => <PersonLink id={bidderId}>{name ?? bidderId}</PersonLink>,
                 'title',
               ],
+              [t`Status`, ({ hasNoRecord }) => hasNoRecord && t`No record has this id`, 'note'],
               [t`Reason`, (row) => <span class="office-reason">{row.reason}</span>, 'note'],
               [
                 t`Actions`,
@@ -142,7 +173,7 @@ export function BlocksPanel(): JSX.Element {
       </Loaded>
       <Form submit={t`Block`} onSubmit={block}>
         <div class="field-pair">
-          <AccountField account={account} />
+          <PersonField value={account} find={findBuyers} />
           {preview && <ActPreview preview={preview} />}
           <TextField label={t`Reason`} name="reason" value={reason} required />
         </div>

@@ -2,6 +2,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
+import { maskSubject } from '../../../../protocol/ledger/masked-subjects.ts'
 import type { HistoryEntry, SaleHistoryBody } from '../../../../protocol/office/sale-staff.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { allPages } from '../../base/all-pages.ts'
@@ -19,7 +20,8 @@ import { PersonLink } from '../../staff/person-link.tsx'
 import { Table } from '../../staff/table.tsx'
 import { formatRowTime } from '../../staff/typed-values.ts'
 import { SaleFrame } from '../frame/sale-frame.tsx'
-import { describeAct, describeAmount, describeJobs } from './words.ts'
+import { describeAmount, isMoneyChange } from './change-words.ts'
+import { describeAct, describeJobs } from './words.ts'
 
 interface Row {
   readonly id: HistoryEntry['id']
@@ -49,7 +51,7 @@ function toRow(entry: HistoryEntry, currency: string): Row {
     lot,
     paddle,
     person,
-    personName = person,
+    personName = entry.isPersonErased ? t`Details erased` : person && maskSubject(person),
     reason,
   } = entry
   const who = actorName ?? (actor === 'operator' ? t`Operator` : actor) ?? t`Automatic`
@@ -67,11 +69,12 @@ function toRow(entry: HistoryEntry, currency: string): Row {
     who,
     what,
     records,
-    personId: person,
+    // A link would show the address that the name masks.
+    personId: entry.personName !== undefined || personName === person ? person : undefined,
     personName,
     details,
     text,
-    hasAmounts: amounts.length > 0,
+    hasAmounts: amounts.some(isMoneyChange),
   }
 }
 

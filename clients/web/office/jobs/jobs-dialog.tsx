@@ -1,14 +1,20 @@
 /** Chooses what one member of staff does in a sale. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { matchPerson } from '../../../../protocol/auctions/search.ts'
 import { type SaleJob, saleJobs } from '../../../../protocol/http/permissions.ts'
 import { isId, type SaleId, type SubjectId } from '../../../../protocol/ids.ts'
 import { apiOf } from '../../../core/api/index.ts'
+import type { HouseHttp } from '../../../core/index.ts'
+import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
-import { Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
+import { Checkbox, FieldError, Form } from '../../base/ui/form.tsx'
 import { isSellerOrOperator } from '../../staff/catalogue.ts'
+import { isEmpty, useEdits } from '../../staff/edits.ts'
+import { useIsOperator } from '../../staff/parts.tsx'
+import { findStaff, PersonField, warnOfNoMatch } from '../../staff/person-field.tsx'
 import { jobWords } from './words.ts'
 
 export interface Member {
@@ -24,7 +30,11 @@ export const duties: Readonly<Record<SaleJob, string>> = {
   clerk: t`runs the lots from the desk, and enters pledges`,
   cashier: t`invoices, payments, discounts and refunds`,
   door: t`adds bidders, and gives out paddles`,
+  cataloguer: t`adds and edits lots until they have a result, without reserves or money`,
 }
+
+export const listOfferedJobs = (): readonly SaleJob[] =>
+  saleJobs.filter((job) => job !== 'cataloguer' || isFeatureOn('named_acts'))
 
 interface JobsDialogProps {
   readonly saleId: SaleId
@@ -33,28 +43,53 @@ interface JobsDialogProps {
   readonly onClose: () => void
 }
 
+const tickJobs = (jobs: readonly SaleJob[] = []): Record<SaleJob, boolean> =>
+  Object.fromEntries(saleJobs.map((job) => [job, jobs.includes(job)])) as Record<SaleJob, boolean>
+
 export function JobsDialog({ saleId, sellerId, member, onClose }: JobsDialogProps): JSX.Element {
   const app = useApp()
   const { http } = app
-  const isAuctioneer = useSignal(member.isAuctioneer === true)
   const choosesAuctioneers = isSellerOrOperator(app, sellerId)
+  const isOperator = useIsOperator()
   const account = useSignal(member.id)
-  const jobs = useSignal(member.jobs ?? [])
-  const bind = (job: SaleJob) => ({
-    get value() {
-      return jobs.value.includes(job)
-    },
-    set value(isChosen: boolean) {
-      jobs.value = saleJobs.filter((one) => (one === job ? isChosen : jobs.value.includes(one)))
-    },
-  })
+  const edits = useEdits({ ...tickJobs(member.jobs), isAuctioneer: member.isAuctioneer === true })
+  const isAuctioneer = edits.bind('isAuctioneer')
+
+  async function findColleagues(reader: HouseHttp, typed: string) {
+    if (isOperator) return findStaff(reader, typed)
+    return (await apiOf(reader).listSaleStaff({ id: saleId })).available.filter(matchPerson(typed))
+  }
+
+  /** Resolves with `undefined` if the text matches nobody, and the user has stopped there. */
+  async function findTypedId(): Promise<string | undefined> {
+    const subject = account.value.trim()
+    // An older server would set the jobs in place of a dry run.
+    if (member.id !== '' || !isFeatureOn('named_acts')) return subject
+
+    const { matched } = await apiOf(http).setSaleStaff({
+      id: saleId,
+      subject,
+      body: { jobs: [], dryRun: true },
+    })
+    if (matched !== undefined) return matched.id
+    return (await app.ask(warnOfNoMatch(subject), t`Add anyway`)) ? subject : undefined
+  }
+
   async function save(): Promise<void> {
-    const id = account.value.trim()
+    const id = await findTypedId()
+    if (id === undefined) return
     if (!isId(id)) throw new FieldError('account', t`Enter an account name, without spaces.`)
-    const staysAuctioneer = choosesAuctioneers && isAuctioneer.value
-    const newJobs = staysAuctioneer ? [] : jobs.value
+
+    // The request replaces all of the person's jobs, so the edits are laid over the latest ones.
+    const { staff } = await apiOf(http).listSaleStaff({ id: saleId })
+    const latest = staff.find((one) => one.id === id)
+    const ticks = { ...tickJobs(latest?.jobs), ...edits.changes }
+    const wantsAuctioneer = isEmpty(edits.changes) ? latest?.isAuctioneer : isAuctioneer.value
+    const staysAuctioneer = choosesAuctioneers && wantsAuctioneer === true
+    const newJobs = staysAuctioneer ? [] : saleJobs.filter((job) => ticks[job])
+
     // Setting jobs also ends the person's place among the auctioneers.
-    if (!staysAuctioneer || member.jobs?.[0])
+    if (!staysAuctioneer || latest?.jobs[0])
       await apiOf(http).setSaleStaff({ id: saleId, subject: id, body: { jobs: newJobs } })
     if (staysAuctioneer) {
       const { auctioneers = [], version } = await http.sale(saleId)
@@ -65,13 +100,13 @@ export function JobsDialog({ saleId, sellerId, member, onClose }: JobsDialogProp
   return (
     <Dialog title={member.name ?? (member.id || t`Add by account name`)} onClose={onClose}>
       <Form submit={t`Save`} onSubmit={save}>
-        {member.id === '' && <TextField label={t`Account name`} name="account" value={account} />}
+        {member.id === '' && <PersonField value={account} find={findColleagues} />}
         {choosesAuctioneers && (
           <Checkbox label={t`Auctioneer: everything except reserves and jobs`} checked={isAuctioneer} />
         )}
         {!(choosesAuctioneers && isAuctioneer.value) &&
-          saleJobs.map((job) => (
-            <Checkbox key={job} label={`${jobWords[job]}: ${duties[job]}`} checked={bind(job)} />
+          listOfferedJobs().map((job) => (
+            <Checkbox key={job} label={`${jobWords[job]}: ${duties[job]}`} checked={edits.bind(job)} />
           ))}
         <p class="hint">{t`With no job ticked, the person no longer works on this sale.`}</p>
       </Form>

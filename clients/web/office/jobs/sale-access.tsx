@@ -9,9 +9,17 @@ import { useLive } from '../../base/ui/use-live.ts'
 import { useIsOperator } from '../../staff/parts.tsx'
 import { permissionOfSection } from '../../staff/permissions.tsx'
 import { SaleScope } from '../../staff/sale-scope.tsx'
+import { NotYourJob } from './office-access.tsx'
 
-/** Where a cashier, a clerk, a door volunteer and a bookkeeper begin. */
-const homeSections: readonly SaleSection[] = ['checkout', 'evening', 'door', 'settlement', 'invoices']
+/** Where a cashier, a clerk, a door volunteer, a bookkeeper and a cataloguer begin. */
+const homeSections: readonly SaleSection[] = [
+  'checkout',
+  'evening',
+  'door',
+  'settlement',
+  'invoices',
+  'catalogue',
+]
 
 interface SaleAccessProps {
   /** The id of the sale, or of one of its invoices. */
@@ -33,6 +41,10 @@ function JobAccess({ id, section, children }: SaleAccessProps): JSX.Element {
   return (
     <Loaded from={load}>
       {({ sale }) => {
+        // Anybody can read a published sale, but only its staff get permissions with it.
+        if (sale !== undefined && sale.permissions === undefined && section !== 'invoice')
+          return <NotYourJob />
+
         const mayOpen = (one: SaleSection | undefined): boolean =>
           sale?.permissions === undefined || sale.permissions.includes(permissionOfSection(one))
         const isRefused = section !== undefined && !mayOpen(section)

@@ -1,7 +1,5 @@
 /** The preview of a letter, and the dialog that changes its words. */
-import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { useState } from 'preact/hooks'
 import {
   letterSubjectLengthMax,
   letterTextLengthMax,
@@ -14,6 +12,7 @@ import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Form, TextField } from '../../base/ui/form.tsx'
 import { Loaded } from '../../base/ui/load.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
+import { isEmpty, useEdits } from '../../staff/edits.ts'
 
 interface LetterProps {
   readonly address: { readonly id: string; readonly kind: string }
@@ -46,19 +45,16 @@ interface WordingProps extends LetterProps {
   readonly onClose: () => void
 }
 
-export function WordingDialog({ address, hint, letter: current, onClose, title }: WordingProps): JSX.Element {
+export function WordingDialog({ address, hint, letter, onClose, title }: WordingProps): JSX.Element {
   const app = useApp()
-  // A colleague's new words must not count as this user's edit.
-  const [letter] = useState(current)
-  const subject = useSignal(letter.subject)
-  const text = useSignal(letter.text)
-  const isChanged = (): boolean => subject.value !== letter.subject || text.value !== letter.text
+  const { bind, changes, values } = useEdits({ subject: letter.subject, text: letter.text })
+  const isChanged = !isEmpty(changes)
   const mayDiscard = (): Promise<boolean> => app.ask(t`Discard the words that you wrote?`, t`Discard them`)
   async function save(): Promise<void> {
-    if (isChanged())
+    if (isChanged)
       await apiOf(app.http).setLetter({
         ...address,
-        body: { subject: subject.value.trim(), text: text.value },
+        body: { subject: values.subject.trim(), text: values.text },
       })
     onClose()
   }
@@ -68,7 +64,7 @@ export function WordingDialog({ address, hint, letter: current, onClose, title }
     onClose()
   }
   return (
-    <Dialog title={title} onClose={onClose} mayClose={async () => !isChanged() || mayDiscard()}>
+    <Dialog title={title} onClose={onClose} mayClose={async () => !isChanged || mayDiscard()}>
       <Form
         submit={t`Save and preview`}
         onSubmit={save}
@@ -77,14 +73,14 @@ export function WordingDialog({ address, hint, letter: current, onClose, title }
         <TextField
           label={t`Subject line`}
           name="subject"
-          value={subject}
+          value={bind('subject')}
           maxLength={letterSubjectLengthMax}
           required
         />
         <TextField
           label={t`Your words`}
           name="text"
-          value={text}
+          value={bind('text')}
           rows={9}
           maxLength={letterTextLengthMax}
           hint={

@@ -14,8 +14,8 @@ import { CopyField } from '../../base/ui/copy-field.tsx'
 import { ActionButton, Form, TextField } from '../../base/ui/form.tsx'
 import { Loaded } from '../../base/ui/load.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
-import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 import { formatSigned } from '../../invoices/words.ts'
+import { isEmpty, useEdits } from '../../staff/edits.ts'
 import { Name, PageHead, Panel, SelectField, useIsOperator } from '../../staff/parts.tsx'
 import { SalePermissions } from '../../staff/permissions.tsx'
 import { Table } from '../../staff/table.tsx'
@@ -24,9 +24,9 @@ import { StatementDialog } from '../settlement/statement-dialog.tsx'
 import { Vouching } from './vouching.tsx'
 
 export function MarketplacePage(): JSX.Element {
-  const { http, identity } = useApp()
+  const { identity } = useApp()
   const isOperator = useIsOperator()
-  const fee = useSnapshot(() => apiOf(http).showPlatformFee())
+  const fee = useLive((http) => apiOf(http).showPlatformFee())
   return (
     <>
       <PageHead title={t`Marketplace`} />
@@ -47,17 +47,23 @@ export function MarketplacePage(): JSX.Element {
 /** Edits the first rate, and keeps any further bands and the minimum, which the API sets. */
 function FeeForm({ fee }: PlatformFeeBody): JSX.Element {
   const { http } = useApp()
-  const percent = useSignal(fee === null ? '' : String((fee.bands[0]?.basisPoints ?? 0) / 100))
+  const edits = useEdits({ percent: fee === null ? '' : String((fee.bands[0]?.basisPoints ?? 0) / 100) })
+  const percent = edits.bind('percent')
+
   async function save(): Promise<string> {
+    if (isEmpty(edits.changes)) return t`Saved.`
     const first =
       percent.value.trim() === '' ? null : { from: 0, basisPoints: readPercent('fee', percent.value) }
+
+    // The request replaces the whole fee, so its other parts are read again.
+    const { fee: latest } = await apiOf(http).showPlatformFee()
     await apiOf(http).setPlatformFee({
-      body: {
-        fee: first && { ...fee, bands: [first, ...(fee?.bands.slice(1) ?? [])] },
-      },
+      body: { fee: first && { ...latest, bands: [first, ...(latest?.bands.slice(1) ?? [])] } },
     })
+    edits.clear()
     return t`Saved.`
   }
+
   return (
     <Form submit={t`Save`} onSubmit={save}>
       <TextField

@@ -90,6 +90,10 @@ export function Vouching(): JSX.Element {
   return (
     <Panel title={t`Sellers`}>
       <p class="hint">{t`An independent seller lists lots and sells them to online bidders. Vouch for your own people, and for a saleroom that takes floor bids.`}</p>
+      <p class="hint">{t`To add an independent seller, create a sign-in link for them under Administration, or let your site issue their token. A “Seller” whom you invite under Staff sells for the house, and bears no fee.`}</p>
+      <div class="actions">
+        <Link to={{ page: 'house' }} label={t`Administration`} />
+      </div>
       <Loaded from={list}>{(body) => <SellerTable {...body} />}</Loaded>
       <Form submit={t`Vouch`} onSubmit={vouchById}>
         <TextField

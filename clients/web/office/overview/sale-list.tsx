@@ -52,7 +52,10 @@ export function SaleBadge({
   return <span class={sale.draft ? 'pill pill-draft' : 'pill'}>{sale.draft ? t`Draft` : t`Published`}</span>
 }
 
-async function loadProgress(http: HouseHttp, sales: readonly SaleBody[]): Promise<Map<string, SaleProgress>> {
+export async function loadProgress(
+  http: HouseHttp,
+  sales: readonly SaleBody[],
+): Promise<Map<string, SaleProgress>> {
   const ids = sales.filter(({ draft }) => !draft).map(({ id }) => id)
   const progress = new Map<string, SaleProgress>()
   for (const some of chunk(ids, progressSalesMax)) {

@@ -3,6 +3,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { PaddleBody, SaleBody } from '../../../../protocol/sales/sale-answers.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import type { App } from '../../base/app.ts'
 import { typedAmount } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
@@ -42,7 +43,11 @@ export function LimitDialog({ sale, paddle, onClose }: LimitDialogProps): JSX.El
   async function save(): Promise<void> {
     const read = typed.value.trim() === '' ? undefined : typedAmount(typed.value, sale.currency)
     if (read?.ok === false) throw new FieldError('limit', read.doubt ?? t`Enter an amount.`)
-    const { bidderId, status } = paddle
+
+    // The request must name a status, which a colleague may have changed since this dialog opened.
+    const { bidderId } = paddle
+    const latest = await apiOf(http).showPerson({ id: bidderId, query: { saleId: sale.id } })
+    const { status } = latest.sale?.paddle ?? paddle
     await http.admitBidder(sale.id, { bidderId, status, limit: read?.amount ?? null })
     onClose()
   }

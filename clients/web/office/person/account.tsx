@@ -147,15 +147,17 @@ export function AccountHistory({ from: { entries, load, loadEarlier } }: Account
   )
 }
 
+/** The statements on which the house owes this customer money. */
+const listProceeds = (items: CustomerAccountBody['items'], currency: string): CustomerAccountBody['items'] =>
+  items.filter((item) => item.kind === 'statement' && item.amount < 0 && item.currency === currency)
+
 /** Proceeds can be set off before the buyers have paid, at the house's risk. Empty if there is no such risk. */
 async function warnOfUnpaidLots(
   http: HouseHttp,
   { items, personId }: CustomerAccountBody,
   currency: string,
 ): Promise<string> {
-  const proceeds = items.filter(
-    (item) => item.kind === 'statement' && item.amount < 0 && item.currency === currency,
-  )
+  const proceeds = listProceeds(items, currency)
   try {
     const statements = await Promise.all(
       proceeds.map(({ bookId }) => apiOf(http).showStatement({ id: bookId, consignorId: personId })),
@@ -182,6 +184,7 @@ function BalancePanel({ account, balance: { currency, owed }, onPay }: BalancePr
   const position = account.positions.find((one) => one.currency === currency)
   const suggestion = account.suggestions.find((one) => one.currency === currency)
   const setOff = suggestion?.setOff
+  const creditLabel = listProceeds(account.items, currency).length > 0 ? t`You owe` : undefined
   const label = t`Set off ${money(setOff?.amount ?? 0, currency)}`
 
   async function confirmSetOff({
@@ -207,7 +210,7 @@ function BalancePanel({ account, balance: { currency, owed }, onPay }: BalancePr
   return (
     <Panel title={t`Balance in ${currency}`}>
       <p class="hint">{isOperator ? t`Across all sales` : t`Across your sales`}</p>
-      {position && <Balance position={position} currency={currency} />}
+      {position && <Balance position={position} currency={currency} creditLabel={creditLabel} />}
       {setOff && (
         <Figures
           figures={[

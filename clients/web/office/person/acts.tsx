@@ -3,6 +3,7 @@
 import type { ComponentChildren, JSX } from 'preact'
 import { buildPath } from '../../../core/api/call.ts'
 import { apiOf } from '../../../core/api/index.ts'
+import { buyerDataOf } from '../../../core/http/audit.ts'
 import type { App } from '../../base/app.ts'
 import { maySell } from '../../base/identity.ts'
 import { t } from '../../base/text.ts'
@@ -10,6 +11,7 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { DownloadButton } from '../../documents/download-button.tsx'
+import { download } from '../../proofs/parts.ts'
 import { confirmDespiteDebts } from '../../staff/debt-warning.tsx'
 import { tGuests } from '../../staff/house-words.ts'
 import { SignInLink, useIsOperator } from '../../staff/parts.tsx'
@@ -27,6 +29,7 @@ import type { Dialogs } from '../people/person-actions.tsx'
 import { BlockDialog, DetailsDialog, PaddleDialog, unblock } from '../people/person-dialog.tsx'
 import type { Account } from './account.tsx'
 import { DeskDialog } from './bill.tsx'
+import { EraseDialog } from './erase-dialog.tsx'
 import type { Profile } from './profile.ts'
 
 interface Act {
@@ -172,6 +175,15 @@ function listBlockActs({ dialogs, isOperator, may, profile }: Scene): Acts {
   return [mayBlock && !isBlocked && act(t`Block`, 'rare', open)]
 }
 
+function listDataActs({ app, dialogs, isOperator, profile: { id, name, record } }: Scene): Acts {
+  async function exportData(): Promise<void> {
+    download(`${name}.json`, [JSON.stringify(await buyerDataOf(app.http, id), null, 2)])
+  }
+  const erase = () => dialogs.open(<EraseDialog id={id} name={name} onClose={dialogs.onClose} />)
+
+  return isOperator ? [act(t`Export data`, 'rare', exportData), record && act(t`Erase…`, 'rare', erase)] : []
+}
+
 function showButton({ label, run }: Act, classes = 'button'): JSX.Element {
   return <ActionButton key={label} class={classes} label={label} onPress={async () => await run()} />
 }
@@ -190,6 +202,7 @@ export function useActs(
     ...listRecordActs(scene),
     ...listPaddleActs(scene),
     ...listBlockActs(scene),
+    ...listDataActs(scene),
   ]
   // A bookkeeper changes nothing.
   const acts = maySell(app.identity) ? offered.flatMap((one) => one || []) : []

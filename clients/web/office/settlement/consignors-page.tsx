@@ -14,12 +14,12 @@ import { Dialog } from '../../base/ui/dialog.tsx'
 import { type Bound, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { Loaded } from '../../base/ui/load.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
-import { isSame, useCreateOnce } from '../../staff/edits.ts'
+import { isEmpty, useCreateOnce, useEdits } from '../../staff/edits.ts'
 import { loadHeldSales } from '../../staff/held-sales.ts'
 import { ListBar } from '../../staff/list-bar.tsx'
 import { Menu } from '../../staff/menu.tsx'
 import { Contact, Link, ListPanel, listCurrencies, PageHead, SelectField } from '../../staff/parts.tsx'
-import { Permitted, useMay } from '../../staff/permissions.tsx'
+import { useMay } from '../../staff/permissions.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
 import { AmountField, RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
@@ -49,7 +49,7 @@ export function ConsignorsPage(): JSX.Element {
   const list = useLive(async (http) => {
     if (chosenCurrency.value === '')
       chosenCurrency.value = (await loadHeldSales(http))[0]?.currency ?? organisation.value?.currency ?? 'USD'
-    return (await apiOf(http).listConsignors()).consignors
+    return apiOf(http).listConsignors()
   })
   const mayEdit = useMay()('consignors.edit')
   const search = useSignal('')
@@ -80,7 +80,7 @@ export function ConsignorsPage(): JSX.Element {
           )
         }
       >
-        <Permitted to="consignors.edit">
+        {mayEdit && !list.data?.refusesNew && (
           <Button
             class="button button-primary"
             whyDisabled={chosenCurrency.value === '' && (list.error ?? t`Loading…`)}
@@ -88,11 +88,11 @@ export function ConsignorsPage(): JSX.Element {
               edited.value = {}
             }}
           >{t`Add a consignor`}</Button>
-        </Permitted>
+        )}
       </PageHead>
       <ListPanel title={t`Consignors`}>
         <Loaded from={list}>
-          {(consignors) => (
+          {({ consignors }) => (
             <>
               {consignors.length > 0 && <ListBar label={t`Search consignors`} search={search} />}
               <Table
@@ -135,6 +135,24 @@ interface ConsignorDialogProps {
   readonly onClose: () => void
 }
 
+function formatCommission(commission: Commission | undefined, currency: string) {
+  const { rate, tiers } = formatBands(commission?.bands ?? [], currency)
+  return {
+    rate: commission === undefined ? '' : rate,
+    tiers,
+    minimum: formatAmountField(commission?.minimum, currency),
+  }
+}
+
+function readCommission(
+  { minimum, rate, tiers }: ReturnType<typeof formatCommission>,
+  currency: string,
+): Commission {
+  if (rate.trim() === '') throw new FieldError('commission', t`Enter a percentage.`)
+  const least = readAmountField('minimum', minimum, currency)
+  return { bands: readBands('commission', rate, tiers, currency), ...(least && { minimum: least }) }
+}
+
 export function ConsignorDialog({
   consignor,
   currency,
@@ -143,36 +161,40 @@ export function ConsignorDialog({
 }: ConsignorDialogProps): JSX.Element {
   const app = useApp()
   const sendOnce = useCreateOnce()
-  const { id, commission: stored } = consignor
+  const { id } = consignor
   const details = useDetails(consignor)
   const code = useSignal(consignor.code ?? '')
-  const bands = formatBands(stored?.bands ?? [], currency.value)
-  const rate = useSignal(stored === undefined ? '' : bands.rate)
-  const tiers = useSignal(bands.tiers)
-  const minimum = useSignal(formatAmountField(stored?.minimum, currency.value))
+  const terms = useEdits(formatCommission(consignor.commission, currency.value))
+  const rate = terms.bind('rate')
+  const tiers = terms.bind('tiers')
+  const minimum = terms.bind('minimum')
 
-  function readCommission(): Commission {
-    if (rate.value.trim() === '') throw new FieldError('commission', t`Enter a percentage.`)
-    const least = readAmountField('minimum', minimum.value, currency.value)
-    return {
-      bands: readBands('commission', rate.value, tiers.value, currency.value),
-      ...(least && { minimum: least }),
-    }
+  /** The terms are sent whole, so the edits are laid over the latest ones. */
+  async function readEditedTerms(): Promise<Commission> {
+    const { consignors } = await apiOf(app.http).listConsignors()
+    const { commission } = consignors.find((one) => one.id === id) ?? consignor
+    return readCommission(
+      { ...formatCommission(commission, currency.value), ...terms.changes },
+      currency.value,
+    )
   }
-  async function save(): Promise<void> {
+
+  async function send(): Promise<ConsignorBody> {
     const changes = {
       ...readDetails(details, id === undefined ? undefined : consignor),
       ...(code.value.trim() !== (consignor.code ?? '') && { code: code.value.trim() }),
     }
-    const commission = readCommission()
-    const added = { name: '', ...changes, commission }
-    const saved = await (id === undefined
-      ? sendOnce(added, (key) => apiOf(app.http).addConsignor({ body: added, idempotencyKey: key }))
-      : apiOf(app.http).changeConsignor({
-          id,
-          body: { ...changes, ...(!isSame(commission, stored) && { commission }) },
-        })
-    ).catch(blameField)
+    if (id === undefined) {
+      const added = { name: '', ...changes, commission: readCommission(terms.values, currency.value) }
+      return sendOnce(added, (key) => apiOf(app.http).addConsignor({ body: added, idempotencyKey: key }))
+    }
+    const body = isEmpty(terms.changes) ? changes : { ...changes, commission: await readEditedTerms() }
+    return apiOf(app.http).changeConsignor({ id, body })
+  }
+
+  async function save(): Promise<void> {
+    const saved = await send().catch(blameField)
+    terms.clear()
     app.say(t`Saved ${saved.name}.`, 'good')
     onChosen?.(saved.code ?? saved.name)
     onClose()

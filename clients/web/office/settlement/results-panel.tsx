@@ -69,6 +69,7 @@ export function SaleResults({ catalogue, zone, show }: ResultsProps): JSX.Elemen
 
   return (
     <>
+      {results.data && <ReopenedLots purchases={results.data} />}
       <ListBar label={t`Search results`} placeholder={t`Lot, paddle, name or title`} search={search}>
         <ListFilter
           label={t`Show`}
@@ -122,6 +123,20 @@ export function SaleResults({ catalogue, zone, show }: ResultsProps): JSX.Elemen
       {isJoining.value && <JoinDialog saleId={sale.id} onClose={close} />}
     </>
   )
+}
+
+/** Lists the lots that were reopened while their buyer had them, until a later purchase of the lot is collected. */
+function ReopenedLots({ purchases }: { readonly purchases: readonly Purchase[] }): JSX.Element | null {
+  const collected = new Set(
+    purchases.filter((one) => isLive(one) && one.collectedAt !== undefined).map(({ lot }) => lot),
+  )
+  const lines = purchases
+    .filter(({ lot, reopenedAfterCollection }) => reopenedAfterCollection && !collected.has(lot))
+    .map(
+      ({ lot, name, paddle }) =>
+        t`Lot ${lot} was reopened after ${name ?? t`Paddle ${paddle}`} had collected it. Check who has it now.`,
+    )
+  return lines.length === 0 ? null : <p class="office-warning office-lines">{lines.join('\n')}</p>
 }
 
 function findPaymentState({ id, invoice }: Purchase): PaymentState {

@@ -31,6 +31,7 @@ import { QuotaWarning, useHasMail } from '../mail-sending.tsx'
 import { SaleAccounts } from './accounts.tsx'
 import { formatPercent } from './consignors-page.tsx'
 import { isSettled, SettledBadge, StatementDialog } from './statement-dialog.tsx'
+import { StatementDifferences } from './statement-terms.tsx'
 import { UnmatchedNames } from './unmatched-names.tsx'
 
 export function SettlementPage({ id }: { readonly id: SaleId }): JSX.Element {
@@ -70,6 +71,7 @@ export function SettlementPage({ id }: { readonly id: SaleId }): JSX.Element {
                 {data.withoutConsignor && (
                   <p class="office-warning">{t`Sold lots without a consignor: ${data.withoutConsignor.join(', ')}. Their whole price counts as your income. If they are not your own, enter their consignors in the catalogue.`}</p>
                 )}
+                <StatementDifferences statements={data.statements} />
                 {data.statements.length > 0 && <Statements saleId={id} body={data} canMail={canMail} />}
                 {data.statements.length + data.unmatched.length === 0 && (
                   <p class="hint">{t`No lot in this sale belongs to a consignor.`}</p>
@@ -131,8 +133,10 @@ function Totals({ totals, progress }: TotalsProps): JSX.Element {
           always(t`Buyers’ total`, totals.total),
           always(t`Received`, totals.paid),
           totals.writtenOff !== undefined && always(t`Written off`, totals.writtenOff),
-          always(t`Outstanding`, totals.outstanding),
+          always(t`Outstanding`, totals.debts ?? totals.outstanding),
           ifAny(t`Not invoiced yet`, totals.uninvoiced),
+          ifAny(t`Refund due`, totals.unsettled?.toRefund ?? 0),
+          ifAny(t`Waiting for the bank`, totals.unsettled?.withheld ?? 0),
           ifAny(t`Commission`, totals.commission),
         ]}
       />

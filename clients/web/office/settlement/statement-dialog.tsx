@@ -4,6 +4,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useRef } from 'preact/hooks'
 import type {
+  ExpenseBody,
   PayoutBody,
   PayoutMethod,
   StatementBody,
@@ -22,6 +23,7 @@ import { ActionButton, FieldError, Form, TextField } from '../../base/ui/form.ts
 import { dayInWords, momentInWords } from '../../base/words.ts'
 import { DownloadButton } from '../../documents/download-button.tsx'
 import { formatSigned, methodWords } from '../../invoices/words.ts'
+import { confirmUndoing } from '../../staff/confirm-undoing.ts'
 import { confirmDespiteDebts, DebtWarning } from '../../staff/debt-warning.tsx'
 import { Name, SelectField } from '../../staff/parts.tsx'
 import { Permitted } from '../../staff/permissions.tsx'
@@ -34,6 +36,7 @@ import { Section } from '../catalogue/form-parts.tsx'
 import { confirmDay, confirmExcess } from '../checkout/money-form.tsx'
 import { WriteOffButtons } from '../checkout/write-off.tsx'
 import { describeCommission } from './consignors-page.tsx'
+import { listTerms, RepricingOffer } from './statement-terms.tsx'
 
 export const isSettled = ({ settledAt, isChanged }: StatementBody): boolean =>
   settledAt !== undefined && !isChanged
@@ -59,8 +62,10 @@ const lotWords = {
   lost: t`Lost or broken`,
 }
 
-const describeLot = ({ isPaid, outcome, payment, status }: StatementLot): string =>
-  lotWords[status === 'unsold' ? (outcome ?? status) : (payment ?? (isPaid ? 'paid' : 'unpaid'))]
+function describeLot({ isPaid, isPending, outcome, payment, status }: StatementLot): string {
+  if (isPending) return t`Still for sale`
+  return lotWords[status === 'unsold' ? (outcome ?? status) : (payment ?? (isPaid ? 'paid' : 'unpaid'))]
+}
 
 interface StatementProps {
   readonly statement: StatementBody
@@ -70,11 +75,16 @@ export function StatementDialog(
   props: StatementProps & { readonly canMail: boolean; readonly onClose: () => void },
 ): JSX.Element {
   const { statement, canMail, onClose } = props
-  const { saleId, consignorId, currency, email, terms } = statement
+  const { saleId, consignorId, currency, email } = statement
+  const terms = listTerms(statement)
   const app = useApp()
   async function send(): Promise<void> {
     await apiOf(app.http).sendStatement({ id: saleId, consignorId })
     app.say(t`The statement is queued for ${email ?? ''}.`, 'good')
+  }
+  function showCommission(lot: StatementLot): string {
+    const amount = formatSigned(lot.commission, currency)
+    return terms.length > 1 && lot.terms ? `${amount} (${describeCommission(lot.terms, currency)})` : amount
   }
   return (
     <Dialog title={statement.name || consignorId} onClose={onClose}>
@@ -119,7 +129,7 @@ export function StatementDialog(
             [t`Left to pay`, formatSigned(statement.balance, currency)],
           ]}
         />
-        <Section title={t`Lots`} hint={terms && `${t`Commission`}: ${describeCommission(terms, currency)}`}>
+        <Section title={t`Lots`} hint={terms.length === 1 ? `${t`Commission`}: ${terms[0]}` : undefined}>
           <Table
             rows={statement.lots}
             keyOf={({ purchaseId, auctionId }) => purchaseId ?? auctionId}
@@ -138,14 +148,10 @@ export function StatementDialog(
                 ({ status, price }) => status === 'sold' && formatSigned(price, currency),
                 'figure',
               ],
-              [
-                t`Commission`,
-                ({ status, commission }) => status === 'sold' && formatSigned(commission, currency),
-                'labelled',
-                'end',
-              ],
+              [t`Commission`, (lot) => lot.status === 'sold' && showCommission(lot), 'labelled', 'end'],
             ]}
           />
+          <RepricingOffer statement={statement} />
         </Section>
         <Expenses {...props} />
         <Payouts {...props} />
@@ -155,7 +161,7 @@ export function StatementDialog(
 }
 
 function Expenses({ statement }: StatementProps): JSX.Element {
-  const { http } = useApp()
+  const { ask, http } = useApp()
   const sendOnce = useSendOnce()
   const { saleId, consignorId, currency, expenses } = statement
   const description = useSignal('')
@@ -174,6 +180,16 @@ function Expenses({ statement }: StatementProps): JSX.Element {
     description.value = ''
     amount.value = ''
     rate.value = ''
+  }
+  async function remove(expense: ExpenseBody): Promise<void> {
+    const isConfirmed = await confirmUndoing(ask, {
+      deed: t`Remove`,
+      goods: expense.description,
+      person: statement.name,
+      amount: money(expense.amount + (expense.tax?.amount ?? 0), currency),
+      effects: [t`The expense is no longer deducted from the consignor’s proceeds.`],
+    })
+    if (isConfirmed) await apiOf(http).removeExpense({ id: saleId, consignorId, expenseId: expense.id })
   }
   return (
     <Section title={t`Expenses`} hint={t`Costs that you deduct, such as transport or photography.`}>
@@ -194,9 +210,7 @@ function Expenses({ statement }: StatementProps): JSX.Element {
                     class="button button-small"
                     label={t`Remove`}
                     about={expense.description}
-                    onPress={() =>
-                      apiOf(http).removeExpense({ id: saleId, consignorId, expenseId: expense.id })
-                    }
+                    onPress={() => remove(expense)}
                   />
                 </Permitted>
               ),

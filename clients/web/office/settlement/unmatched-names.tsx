@@ -3,6 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import type { ConsignorBody, UnmatchedBody } from '../../../../protocol/office/billing/consignors.ts'
+import { isPractice } from '../../../../protocol/sales/practice.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { InputError } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
@@ -35,6 +36,8 @@ export function UnmatchedNames({ saleId, currency, unmatched }: UnmatchedProps):
   const open = useOpenDialog()
   const termsCurrency = useSignal(currency)
   const mayEdit = useMay()('statements.edit')
+  // The register is real, so a consignor who was added in a rehearsal would outlive it.
+  const mayAdd = !isPractice(saleId)
   if (unmatched.length === 0) return null
 
   const add = ({ text }: UnmatchedBody) =>
@@ -48,6 +51,7 @@ export function UnmatchedNames({ saleId, currency, unmatched }: UnmatchedProps):
   return (
     <div class="office-warning">
       <strong>{t`These names match no consignor, so their lots are on no statement.`}</strong>
+      {!mayAdd && <p>{t`Consignors are real records, so a practice sale cannot add one.`}</p>}
       <Table
         rows={unmatched}
         keyOf={({ text }) => text}
@@ -69,7 +73,7 @@ export function UnmatchedNames({ saleId, currency, unmatched }: UnmatchedProps):
               mayEdit ? (
                 <div class="actions">
                   {button(t`Choose consignor`, name, assign)}
-                  {!name.isAmbiguous && button(t`Add as new`, name, add)}
+                  {mayAdd && !name.isAmbiguous && button(t`Add as new`, name, add)}
                 </div>
               ) : (
                 t`Ask a manager.`

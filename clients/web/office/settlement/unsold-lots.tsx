@@ -16,6 +16,7 @@ import { Loaded } from '../../base/ui/load.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
 import { momentInWords } from '../../base/words.ts'
 import type { Catalogue } from '../../staff/catalogue.ts'
+import { confirmUndoing } from '../../staff/confirm-undoing.ts'
 import { useOpenDialog } from '../../staff/dialog-host.tsx'
 import { Menu } from '../../staff/menu.tsx'
 import {
@@ -31,7 +32,7 @@ import { PersonLink } from '../../staff/person-link.tsx'
 import { isRecorded, type Purchase } from '../../staff/results.ts'
 import { LotName, RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
-import { type Register, useRegister } from '../catalogue/consignor-field.tsx'
+import { followLot, type Register, useRegister } from '../catalogue/consignor-field.tsx'
 import { isIndependentSale } from '../catalogue/hidden-bids.ts'
 import { hasEnded } from '../catalogue/lot-fields.tsx'
 import { LotLink } from '../copies/lot-link.tsx'
@@ -90,7 +91,9 @@ function matchLot(search: string, register: Register): (lot: UnsoldLot) => boole
   return ({ terms, top }) => {
     const consignor = terms.private?.['consignor']
     if (isLotNumber(text)) return [terms.lot, String(top?.paddle), consignor?.toUpperCase()].includes(text)
-    return matches({ name: [terms.title, top?.name, consignor, register.find(consignor)?.name].join(' ') })
+    return matches({
+      name: [terms.title, top?.name, consignor, followLot(register, terms).find(consignor)?.name].join(' '),
+    })
   }
 }
 
@@ -105,7 +108,7 @@ function UnsoldLots({ lots, ...props }: UnsoldProps & { readonly lots: readonly 
   function showConsignor({ terms }: UnsoldLot): JSX.Element | undefined {
     const text = terms.private?.['consignor']
     if (text === undefined) return undefined
-    const consignor = register.find(text)
+    const consignor = followLot(register, terms).find(text)
     return <PersonLink id={consignor?.id}>{consignor?.name ?? text}</PersonLink>
   }
   function showStatus({ terms, view }: UnsoldLot): JSX.Element | undefined {
@@ -223,7 +226,26 @@ interface OffersProps {
 }
 
 export function OffersPanel({ saleId, offers, zone }: OffersProps): JSX.Element | null {
-  const { http } = useApp()
+  const { ask, http } = useApp()
+  async function withdraw({
+    bidderId,
+    currency,
+    id,
+    lot = '',
+    name,
+    price,
+    title,
+  }: PurchaseOffer): Promise<void> {
+    const isConfirmed = await confirmUndoing(ask, {
+      deed: t`Withdraw offer`,
+      goods: `${t`Lot ${lot}`}: ${title}`,
+      person: name ?? bidderId,
+      amount: money(price, currency),
+      effects: [t`The offer can no longer be accepted.`],
+    })
+    if (isConfirmed) await withdrawOffer(http, id)
+  }
+
   if (offers.length === 0) return null
   return (
     <Panel title={t`Offers`}>
@@ -251,15 +273,15 @@ export function OffersPanel({ saleId, offers, zone }: OffersProps): JSX.Element 
           ],
           [
             t`Actions`,
-            ({ id, lot = '', status }) =>
-              status === 'open' && (
+            (offer) =>
+              offer.status === 'open' && (
                 <Menu
-                  about={t`lot ${lot}`}
+                  about={t`lot ${offer.lot ?? ''}`}
                   beside={
                     <RowButton
                       label={t`Withdraw offer`}
-                      about={t`lot ${lot}`}
-                      onPress={() => withdrawOffer(http, id)}
+                      about={t`lot ${offer.lot ?? ''}`}
+                      onPress={() => withdraw(offer)}
                     />
                   }
                 />

@@ -14,7 +14,10 @@ const scheme = /^s3:\/\//
 export function BackupSetup(props: PartProps<'backup'>): JSX.Element {
   const { location = '', on } = props.status
   const kind = location === '' || scheme.test(location) ? 'bucket' : 'folder'
-  const { bind, read, secret, text } = useFields(props.status, { kind, [kind]: location.replace(scheme, '') })
+  const { bind, clear, read, secret, text } = useFields(props.status, {
+    kind,
+    [kind]: location.replace(scheme, ''),
+  })
   const isBucket = bind('kind').value === 'bucket'
   const hasKey = bind('recipient').value !== ''
   async function createKey(): Promise<void> {
@@ -46,6 +49,7 @@ export function BackupSetup(props: PartProps<'backup'>): JSX.Element {
       summary={on ? destination : t`This server knows of no continuous backup.`}
       passed={t`A test file was written and read back.`}
       readBody={readBody}
+      onSaved={clear}
     >
       <SelectField
         label={t`Keep the backup in`}

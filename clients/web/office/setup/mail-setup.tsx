@@ -35,7 +35,7 @@ const findDomain = (address: string): string | undefined => /@([^\s>]+)/.exec(ad
 
 export function MailSetup(props: PartProps<'mail'>): JSX.Element {
   const { from = '', on } = props.status
-  const { bind, read, secret, text } = useFields(props.status, { port: '587' })
+  const { bind, clear, read, secret, text } = useFields(props.status, { port: '587' })
   const provider = providers.find(({ host }) => host === bind('host').value)
   const preset = {
     get value(): string {
@@ -71,6 +71,7 @@ export function MailSetup(props: PartProps<'mail'>): JSX.Element {
           : accepted
       }
       readBody={readBody}
+      onSaved={clear}
     >
       <SelectField
         label={t`Mail provider`}

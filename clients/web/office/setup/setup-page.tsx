@@ -61,6 +61,7 @@ function CardsSetup(props: PartProps<'cards'>): JSX.Element {
         t`Replace the live key? Saved cards and refunds work only with a live key of the same Stripe account.`
       }
       readBody={() => fields.read('key')}
+      onSaved={fields.clear}
     >
       {fields.secret(
         'key',

@@ -23,6 +23,8 @@ interface Fields {
   read(...names: string[]): Record<string, string>
   text(name: string, label: string, options?: FieldOptions): JSX.Element
   secret(name: string, label: string, hint?: string): JSX.Element
+  /** Forgets what was typed, so that the fields follow a colleague's later changes. */
+  clear(): void
 }
 
 /** A field shows what was typed, or else its value in `status`, or else its default. */
@@ -53,6 +55,10 @@ export function useFields(
   return {
     bind,
     text,
+    clear() {
+      // The address for the test is no setting, so it stays.
+      typed.value = { testTo: bind('testTo').value }
+    },
     read: (...names) =>
       Object.fromEntries(names.map((name) => [name, bind(name).value.trim()]).filter(([, value]) => value)),
     secret: (name, label, hint) =>
@@ -73,6 +79,7 @@ interface SetupPanelProps extends PartProps<SetupPart> {
   /** Asked before saving. */
   readonly question?: string | false
   readonly readBody: () => object
+  readonly onSaved: () => void
   readonly children: ComponentChildren
 }
 
@@ -101,6 +108,7 @@ export function SetupPanel(props: SetupPanelProps): JSX.Element {
           : error
       })
     if (dryRun) return t`${passed} Press Save to use these settings.`
+    props.onSaved()
     return t`${passed} The settings are saved and in use.`
   }
   async function turnOff(): Promise<void> {

@@ -37,7 +37,7 @@ export function TextsPage(): JSX.Element {
 
 function TextSetup(props: PartProps<'texts'>): JSX.Element {
   const { from = '', on } = props.status
-  const { bind, read, secret, text } = useFields(props.status, { perDay: '3000', perNumber: '40' })
+  const { bind, clear, read, secret, text } = useFields(props.status, { perDay: '3000', perNumber: '40' })
 
   function readBody(): object {
     const limits = Object.entries(read('perDay', 'perNumber', 'perSecond')).map(([name, digits]) => {
@@ -74,6 +74,7 @@ function TextSetup(props: PartProps<'texts'>): JSX.Element {
       }
       passed={t`Twilio accepted the text. Check that it arrives.`}
       readBody={readBody}
+      onSaved={clear}
     >
       <div class="setup-fields">
         {text('accountSid', t`Account SID`, { required: true })}

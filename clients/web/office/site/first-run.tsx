@@ -7,6 +7,7 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Checkbox, Form } from '../../base/ui/form.tsx'
 import { Loaded } from '../../base/ui/load.tsx'
+import { useLive } from '../../base/ui/use-live.ts'
 import { useSnapshot } from '../../base/ui/use-snapshot.ts'
 import { More } from '../../staff/parts.tsx'
 import { NewSaleForm } from '../catalogue/sale-form.tsx'
@@ -29,8 +30,7 @@ function Card({
 }
 
 export function WelcomePage(): JSX.Element {
-  const { http } = useApp()
-  const house = useSnapshot(() => http.house())
+  const house = useLive((http) => http.house())
   return (
     <Card title={t`Your organisation`}>
       <Loaded from={house}>{({ settings }) => <OrganisationForm settings={settings} />}</Loaded>
@@ -42,16 +42,20 @@ function OrganisationForm({ settings }: { readonly settings: HouseSettings }): J
   const app = useApp()
   const site = useSite(settings)
   const next = hashOf({ page: 'office', section: 'new-sale' })
-  const asksForEmail = site.kind.value === 'saleroom' && settings.requiredContact === undefined
+  const asksForEmail =
+    site.bind('organisationKind').value === 'saleroom' && settings.requiredContact === undefined
   async function save(): Promise<void> {
-    await site.save(asksForEmail && site.requiresEmail.value ? { requiredContact: ['email'] } : {})
+    await site.save()
     app.go(next)
   }
   return (
     <Form submit={t`Save and continue`} onSubmit={save} isLong>
       <SiteFields site={site} />
       {asksForEmail && (
-        <Checkbox label={t`Bidders must give an e-mail address to register`} checked={site.requiresEmail} />
+        <Checkbox
+          label={t`Bidders must give an e-mail address to register`}
+          checked={site.bindRequired('email')}
+        />
       )}
       <More>
         <LookFields site={site} />

@@ -3,6 +3,7 @@
 import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { HouseSettings } from '../../../../protocol/http/http-answers.ts'
+import type { ContactField } from '../../../../protocol/office/organisation.ts'
 import type { HouseHttp } from '../../../core/index.ts'
 import { messageOf } from '../../base/errors.ts'
 import { zoneName } from '../../base/local-moment.ts'
@@ -11,6 +12,7 @@ import { pictureAddress } from '../../base/picture-address.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { type Bound, Field, TextField } from '../../base/ui/form.tsx'
+import { type Edits, findChanges, isEmpty, isSame, useEdits } from '../../staff/edits.ts'
 import { listCurrencies, listTimeZones, SelectField } from '../../staff/parts.tsx'
 import { uploadLogo } from './logo-upload.ts'
 import './site.css'
@@ -18,61 +20,70 @@ import './site.css'
 /** The accent in tokens.css. */
 const defaultColour = '#12664f'
 
-interface Site {
-  readonly name: Signal<string>
-  readonly zone: Signal<string>
-  readonly logo: Signal<string>
-  readonly colour: Signal<string>
-  readonly currency: Signal<string>
-  readonly kind: Signal<NonNullable<HouseSettings['organisationKind']> | ''>
-  readonly paperSize: Signal<NonNullable<HouseSettings['paperSize']> | ''>
-  /** A new auction house requires it until staff say otherwise, because it must be able to reach its winners. */
-  readonly requiresEmail: Bound<boolean>
+/** The settings as the fields show them, with a suggestion for a time zone or a currency that is not set. */
+const formatSite = (settings: HouseSettings) => ({
+  organisationName: settings.organisationName ?? '',
+  timeZone: settings.timeZone ?? zoneName(),
+  logo: settings.logo ?? '',
+  colour: settings.colour ?? defaultColour,
+  currency: settings.currency ?? organisation.value?.currency ?? 'USD',
+  organisationKind: settings.organisationKind ?? ('' as const),
+  paperSize: settings.paperSize ?? ('' as const),
+})
+
+interface Site extends Pick<Edits<ReturnType<typeof formatSite>>, 'bind'> {
+  /** Whether a bidder must give this detail to register. */
+  bindRequired(field: ContactField): Bound<boolean>
   /** The latest upload of a logo. Saving waits for it. */
   readonly upload: Signal<Promise<void> | undefined>
   readonly isZoneSet: boolean
-  /** Saves these fields together with `others`, and applies them to the page. */
+  /** Saves the edited fields and the suggestions, together with `others`. */
   save(others?: Parameters<HouseHttp['configureHouse']>[0]): Promise<void>
 }
 
+/** `settings` must be live, so that a suggestion gives way to a colleague's choice. */
 export function useSite(settings: HouseSettings): Site {
   const { http } = useApp()
+  const stored = formatSite(settings)
+  const edits = useEdits(stored)
+  const upload = useSignal<Promise<void> | undefined>(undefined)
+
+  const { requiredContact = [] } = settings
   const isNew = settings.organisationName === undefined && settings.requiredContact === undefined
-  const emailChoice = useSignal(settings.requiredContact?.includes('email'))
-  const site: Site = {
-    name: useSignal(settings.organisationName ?? ''),
-    zone: useSignal(settings.timeZone ?? zoneName()),
-    logo: useSignal(settings.logo ?? ''),
-    colour: useSignal(settings.colour ?? defaultColour),
-    currency: useSignal(settings.currency ?? organisation.value?.currency ?? 'USD'),
-    kind: useSignal(settings.organisationKind ?? ''),
-    paperSize: useSignal(settings.paperSize ?? ''),
-    requiresEmail: {
-      get value() {
-        return emailChoice.value ?? (isNew && site.kind.value === 'saleroom')
-      },
-      set value(isRequired) {
-        emailChoice.value = isRequired
-      },
-    },
-    upload: useSignal(undefined),
-    isZoneSet: settings.timeZone !== undefined,
-    async save(others = {}) {
-      await site.upload.value
-      const colour = site.colour.value === defaultColour ? '' : site.colour.value
-      await http.configureHouse({
-        organisationName: site.name.value.trim(),
-        timeZone: site.zone.value,
-        logo: site.logo.value,
-        colour,
-        currency: site.currency.value,
-        organisationKind: site.kind.value,
-        paperSize: site.paperSize.value,
-        ...others,
-      })
-    },
+  const required = useEdits({
+    // A new auction house requires it until staff say otherwise, because it must be able to reach its winners.
+    email: requiredContact.includes('email') || (isNew && edits.values.organisationKind === 'saleroom'),
+    phone: requiredContact.includes('phone'),
+    postalAddress: requiredContact.includes('postalAddress'),
+  })
+
+  async function save(others = {}): Promise<void> {
+    await upload.value
+
+    // The upload may have ended after this form was last drawn.
+    const values = { ...edits.values, logo: edits.bind('logo').value }
+    const wanted = (['email', 'phone', 'postalAddress'] as const).filter((field) => required.values[field])
+    const changes = {
+      ...(settings.timeZone === undefined && { timeZone: values.timeZone }),
+      ...(settings.currency === undefined && { currency: values.currency }),
+      ...findChanges(stored, { ...values, organisationName: values.organisationName.trim() }),
+      ...(!isSame(wanted, requiredContact) && { requiredContact: wanted }),
+      ...others,
+    }
+    if (changes.colour === defaultColour) changes.colour = ''
+
+    if (!isEmpty(changes)) await http.configureHouse(changes)
+    edits.clear()
+    required.clear()
   }
-  return site
+
+  return {
+    bind: edits.bind,
+    bindRequired: required.bind,
+    upload,
+    isZoneSet: settings.timeZone !== undefined,
+    save,
+  }
 }
 
 export function SiteFields({ site }: { readonly site: Site }): JSX.Element {
@@ -81,7 +92,7 @@ export function SiteFields({ site }: { readonly site: Site }): JSX.Element {
       <TextField
         label={t`Organisation name`}
         name="organisationName"
-        value={site.name}
+        value={site.bind('organisationName')}
         maxLength={120}
         hint={t`Bidders see it on every page and in every e-mail.`}
       />
@@ -89,7 +100,7 @@ export function SiteFields({ site }: { readonly site: Site }): JSX.Element {
         <SelectField
           label={t`We are`}
           name="organisationKind"
-          value={site.kind}
+          value={site.bind('organisationKind')}
           options={[
             ['charity', t`A charity`],
             ['saleroom', t`An auction house`],
@@ -100,8 +111,8 @@ export function SiteFields({ site }: { readonly site: Site }): JSX.Element {
         <SelectField
           label={t`Currency`}
           name="currency"
-          value={site.currency}
-          options={listCurrencies(site.currency.value)}
+          value={site.bind('currency')}
+          options={listCurrencies(site.bind('currency').value)}
           hint={t`For new sales.`}
         />
       </div>
@@ -125,9 +136,9 @@ export function LookFields({ site }: { readonly site: Site }): JSX.Element {
               {...control}
               class="site-colour"
               type="color"
-              value={site.colour.value}
+              value={site.bind('colour').value}
               onInput={(event) => {
-                site.colour.value = event.currentTarget.value
+                site.bind('colour').value = event.currentTarget.value
               }}
             />
           )}
@@ -137,8 +148,8 @@ export function LookFields({ site }: { readonly site: Site }): JSX.Element {
         <SelectField
           label={t`Time zone`}
           name="timeZone"
-          value={site.zone}
-          options={listTimeZones(site.zone.value)}
+          value={site.bind('timeZone')}
+          options={listTimeZones(site.bind('timeZone').value)}
           hint={
             site.isZoneSet
               ? t`E-mail, invoices and accounts use this zone.`
@@ -148,7 +159,7 @@ export function LookFields({ site }: { readonly site: Site }): JSX.Element {
         <SelectField
           label={t`Paper size`}
           name="paperSize"
-          value={site.paperSize}
+          value={site.bind('paperSize')}
           options={[
             ['', t`As usual where the sale is held`],
             ['a4', 'A4'],
@@ -160,8 +171,9 @@ export function LookFields({ site }: { readonly site: Site }): JSX.Element {
   )
 }
 
-function LogoField({ site: { logo, upload } }: { readonly site: Site }): JSX.Element {
+function LogoField({ site: { bind, upload } }: { readonly site: Site }): JSX.Element {
   const app = useApp()
+  const logo = bind('logo')
   async function choose(input: HTMLInputElement): Promise<void> {
     const file = input.files?.[0]
     if (file === undefined) return
