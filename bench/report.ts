@@ -38,6 +38,12 @@ export interface BenchOptions {
   readonly bus?: 'direct' | 'amqp'
   /** A folder that keeps seeded data for the next run. */
   readonly keep?: string
+  /** Only the jobs with these names. */
+  readonly jobs?: readonly string[]
+  /** The size of the jobs, as a share of their full size. */
+  readonly percent?: number
+  /** The seed of the jobs' inputs. */
+  readonly seed?: number
 }
 
 export interface Bench {

@@ -11,16 +11,31 @@ import { constants, setPriority } from 'node:os'
 /** Linux reports CPU time in hundredths of a second, whatever its internal tick rate. */
 const tickMs = 10
 /** Positions of utime, stime, cutime and cstime, counted after the process name, which may contain spaces. */
-const fields = [11, 12, 13, 14]
+const ownFields = [11, 12]
+const childFields = [13, 14]
+
+function sumStatMs(pid: number | undefined, fields: readonly number[]): number {
+  const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
+  const values = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
+  return tickMs * fields.reduce((ticks, at) => ticks + Number(values[at]), 0)
+}
+
+/** Returns the CPU time of this process's children that have exited, in ms. Throws where /proc lacks it. */
+export const readExitedChildrenMs = (): number => sumStatMs(process.pid, childFields)
+
+/** Returns the most resident memory that a process has had, or 0 if it has exited. */
+export function readPeakBytes(pid: number | undefined): number {
+  try {
+    return 1_024 * Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0)
+  } catch {
+    return 0
+  }
+}
 
 /** Returns the total CPU time of these processes, in ms. */
 export function cpuMsOf(pids: readonly (number | undefined)[]): number | undefined {
   try {
-    return pids.reduce<number>((sum, pid) => {
-      const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
-      const values = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
-      return sum + tickMs * fields.reduce((ticks, at) => ticks + Number(values[at]), 0)
-    }, 0)
+    return pids.reduce<number>((sum, pid) => sum + sumStatMs(pid, [...ownFields, ...childFields]), 0)
   } catch {
     return undefined
   }

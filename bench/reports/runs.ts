@@ -7,6 +7,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { collect, spawnMartillo, succeeded } from '../../tests/support/processes.ts'
+import { readPeakBytes } from '../usage.ts'
 
 export interface RunOptions {
   readonly month: string
@@ -37,7 +38,7 @@ export function startRun({ env, folder, format, month, s3 }: RunOptions) {
   }
 }
 
-/** Empty if the file, or the process, has just gone. */
+/** Empty if the file has just gone. */
 function textOf(path: string): string {
   try {
     return readFileSync(path, 'utf8')
@@ -57,15 +58,12 @@ function storedParts(folder: string): number {
  */
 export async function writeMonth(options: RunOptions, killAtParts: readonly number[] = []): Promise<Written> {
   const startMs = performance.now()
-  let kilobytes = 0
+  let peakBytes = 0
   for (let kills = 0; ; kills++) {
     const { child, exit, isRunning } = startRun(options)
     const target = killAtParts[kills]
     while (isRunning()) {
-      kilobytes = Math.max(
-        kilobytes,
-        Number(/VmHWM:\s+(\d+)/.exec(textOf(`/proc/${child.pid}/status`))?.[1] ?? 0),
-      )
+      peakBytes = Math.max(peakBytes, readPeakBytes(child.pid))
       // At a random moment of the next part.
       if (target !== undefined && Math.random() < 0.15 && storedParts(options.folder) >= target)
         child.kill('SIGKILL')
@@ -73,7 +71,7 @@ export async function writeMonth(options: RunOptions, killAtParts: readonly numb
     }
     if (child.killed) continue
     const { bytes, file, parts, rows, sha256 } = JSON.parse(succeeded(await exit).stdout)
-    if (kilobytes === 0) throw new Error('this system does not report the memory of a process')
+    if (peakBytes === 0) throw new Error('this system does not report the memory of a process')
     const seconds = Math.round((performance.now() - startMs) / 1_000)
     return {
       file,
@@ -83,7 +81,7 @@ export async function writeMonth(options: RunOptions, killAtParts: readonly numb
       parts: parts.length,
       kills,
       seconds,
-      rssMegabytes: Math.ceil((kilobytes * 1_024) / 1e6),
+      rssMegabytes: Math.ceil(peakBytes / 1e6),
     }
   }
 }

@@ -1,0 +1,58 @@
+/** Prepares sales with bids for the jobs, through the HTTP API. */
+import pLimit from 'p-limit'
+import type { Random } from '../../lib/runtime/random.ts'
+import type { Api } from '../old-house/api.ts'
+
+const lotsPerRequest = 100
+const bidderCount = 200
+const bidsInFlight = 64
+const step = 100
+
+export interface SeededSale {
+  readonly id: string
+  readonly lotIds: readonly string[]
+}
+
+/** Resolves with the bidders' tokens. */
+export const registerBidders = (api: Api): Promise<string[]> =>
+  Promise.all(
+    Array.from({ length: bidderCount }, (_, at) => api.issueToken(`bidder-${at}`, 'bidder', `Bidder ${at}`)),
+  )
+
+/** Every bidder gets a paddle. */
+export async function createSale(api: Api, lotCount: number, tokens: readonly string[]): Promise<SeededSale> {
+  const { id } = await api.send('/sales', { title: 'Spring sale' })
+  const terms = { openingBid: step, increments: [{ from: 0, step }], durationMs: 86_400_000 }
+  const lots = Array.from({ length: lotCount }, (_, at) => ({
+    lot: String(at + 1),
+    title: `Lamp ${at + 1}`,
+    ...terms,
+  }))
+  for (let at = 0; at < lotCount; at += lotsPerRequest)
+    await api.send(`/sales/${id}/lots/batch`, { lots: lots.slice(at, at + lotsPerRequest) })
+  await Promise.all(tokens.map((token) => api.send(`/sales/${id}/paddle`, {}, token)))
+  return { id, lotIds: lots.map(({ lot }) => `${id}:${lot}`) }
+}
+
+/** Each bid outbids another bidder. The lots take turns in a random order, so their events are mixed as in a timed sale. */
+export async function placeBids(
+  api: Api,
+  {
+    count,
+    lotIds,
+    random,
+    tokens,
+  }: { count: number; lotIds: readonly string[]; random: Random; tokens: readonly string[] },
+): Promise<void> {
+  const lots = lotIds.map((auctionId) => ({ auctionId, bidderAt: 0, place: 0 }))
+  for (let round = 0; round * lots.length < count; round++) {
+    for (const lot of lots) {
+      lot.bidderAt = (lot.bidderAt + 1 + random.below(tokens.length - 1)) % tokens.length
+      lot.place = random.unit()
+    }
+    const turns = lots.toSorted((a, b) => a.place - b.place).slice(0, count - round * lots.length)
+    await pLimit(bidsInFlight).map(turns, ({ auctionId, bidderAt }) =>
+      api.send('/bids', { auctionId, amount: (round + 1) * step, kind: 'exact' }, tokens[bidderAt]),
+    )
+  }
+}

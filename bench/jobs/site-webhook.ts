@@ -1,0 +1,48 @@
+/** A site's webhook catches up with the events of several sales, after its receiver was down (docs/guides/marketplace.md). */
+import { startReceiver } from '../../tests/support/webhook-receiver.ts'
+import type { Job } from './job.ts'
+import { createSale, placeBids, registerBidders } from './sales.ts'
+
+const saleCount = 10
+const lotsPerSale = 5
+const receiverMs = 50
+
+export const siteWebhook: Job = {
+  name: 'site-webhook',
+  unit: 'events',
+  usualSize: 200,
+  measure: 'time from the first delivery to the last',
+  floor: `${saleCount} sales side by side, each event ${receiverMs} ms after the one before it`,
+  toFloorMax: 2,
+  async run({ random, size, startHouse }) {
+    const house = await startHouse()
+    const { api } = house
+    const tokens = await registerBidders(api)
+    const lotIds: string[] = []
+    for (let count = 0; count < saleCount; count++)
+      lotIds.push(...(await createSale(api, lotsPerSale, tokens)).lotIds)
+
+    let isUp = false
+    const takenIds = new Set<string>()
+    let first: { readonly ms: number; readonly serverCpuMs: number } | undefined
+    const receiver = await startReceiver(({ id }, response) => {
+      if (!isUp) return void response.writeHead(503).end()
+      first ??= { ms: performance.now(), serverCpuMs: house.readServerCpuMs() }
+      takenIds.add(id)
+      setTimeout(() => response.writeHead(204).end(), receiverMs)
+    })
+    try {
+      await api.send('/marketplace/webhooks', { url: receiver.endpoint('site'), kinds: ['outbid'] })
+      // The first bid on a lot outbids nobody.
+      await placeBids(api, { count: size + lotIds.length, lotIds, random, tokens })
+      isUp = true
+      await receiver.until(() => takenIds.size === size)
+    } finally {
+      await receiver.stop()
+    }
+
+    const ms = performance.now() + receiverMs - (first?.ms ?? 0)
+    const serverCpuMs = house.readServerCpuMs() - (first?.serverCpuMs ?? 0)
+    return { ms, floorMs: (size * receiverMs) / saleCount, serverCpuMs }
+  },
+}
