@@ -8,8 +8,8 @@ import { type Outcome, replay, runWalk } from '../../tests/explore/explore.ts'
 import { type OrderMode, orderModes } from '../../tests/explore/order-providers.ts'
 import { shorten } from '../../tests/explore/shorten.ts'
 import { formatStep, type Step } from '../../tests/explore/steps.ts'
-
-import { Coverage } from '../../tests/explore/stories/steering.ts'
+import { type UpgradeChoice, upgradeChoices } from '../../tests/explore/stories/set-ups.ts'
+import { Coverage, type Theme, themeNames } from '../../tests/explore/stories/steering.ts'
 import { formatReport, Theatre } from '../../tests/explore/stories/stories.ts'
 import type { Report } from '../../tests/explore/stories/story.ts'
 import { Tally } from '../../tests/explore/tally.ts'
@@ -39,6 +39,12 @@ const program = new Command('npm run explore --')
     integer,
     8,
   )
+  .addOption(new Option('--theme <name>', 'give every story this theme').choices(themeNames))
+  .addOption(
+    new Option('--upgrades <stories>', "the stories that start with the last release's features")
+      .choices(upgradeChoices)
+      .default('some'),
+  )
   .option('--steps <number>', "the length of each round's walk", integer, 6_000)
   .addOption(new Option('--focus <kind>', 'prefer one kind of episode in the walk').choices(episodeKinds))
   .option(
@@ -61,6 +67,8 @@ const options = program.opts<
   Plan & {
     stories: number
     pages: number
+    theme?: Theme
+    upgrades: UpgradeChoice
     repeatable: boolean
     otherServer: boolean
     orders?: OrderMode
@@ -131,10 +139,11 @@ async function concludeStories(theatre: Theatre, name: string, reports: readonly
 }
 
 async function tellStories(theatre: Theatre, seed: number, isTimeUp: () => boolean): Promise<void> {
+  const { pages, repeatable: isRepeatable, theme, upgrades } = options
   const reports: Report[] = []
   let told = 0
   while (told < options.stories && !isTimeUp()) {
-    const found = await theatre.improvise(seed, told++, options.repeatable, options.pages, isTimeUp)
+    const found = await theatre.improvise(seed, told++, { isRepeatable, pages, theme, upgrades, isTimeUp })
     for (const report of found) console.log(`seed ${seed}, story ${told} breaks ${formatReport(report)}`)
     reports.push(...found)
   }

@@ -79,7 +79,7 @@ const rules: readonly Rule[] = [
       /^use\w*Effect$/.test(callee) && /\bhttp\b/.test(argument) && !argument.includes('followLive('),
     examples: ['useEffect(() => void http.sale(id).then(setSale), [id])'],
     exceptions: {
-      'An audit verifies the ledger as it was at one moment': ['proofs/audit-page.tsx'],
+      'An audit verifies the ledger as it was at one moment': ['office/audit/audit-page.tsx'],
       'It has the server ask Stripe, which is a write': ['office/cards/pay-code.tsx'],
     },
   },
@@ -94,8 +94,6 @@ const rules: readonly Rule[] = [
         'desk/second-one.tsx',
         'office/catalogue/lot-editor.tsx',
         'office/copies/usual-rates.tsx',
-        'office/marketplace/marketplace-page.tsx',
-        'office/organisation-page.tsx',
         'office/site/first-run.tsx',
         'staff/offer-forms.tsx',
         'staff/remove-bids.tsx',

@@ -4,13 +4,13 @@ import { describe, expect, it } from 'vitest'
 import { lotFields } from '../../clients/spreadsheets/catalogue/fields.ts'
 import { spanish, tables } from '../../clients/web/base/all-spanish.ts'
 import { factsOfFormat } from '../../protocol/auctions/formats.ts'
-import { historyLines } from '../../protocol/operations/history-lines.ts'
+import { auditLines } from '../../protocol/operations/audit-lines.ts'
 import { pageTexts, textsOf } from './page-texts.ts'
 
 const said = pageTexts(fileURLToPath(new URL('../../clients/web', import.meta.url)))
 /** Texts that the page shows, and that are defined outside it. */
 const shown = [
-  ...historyLines.values(),
+  ...auditLines.values(),
   ...Object.values(lotFields).flatMap(({ editor, label }) => (editor ? [label, editor.hint] : label)),
   ...['english', 'reverse', 'sealed', 'vickrey'].map((name) => factsOfFormat(name).words),
   ...['cluster-picture', 'member-problems'].flatMap((name) => [

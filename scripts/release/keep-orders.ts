@@ -148,7 +148,11 @@ async function playLot(saleId: string, lot: KeptLot): Promise<void> {
   await mark(order, 'packed')
   await untilAsked('delivering')
   if (lot === 'shipping') return
-  if (lot === 'refused') return await mark(order, 'returned')
+  if (lot === 'refused') {
+    // Later releases park a refused delivery until this mark, which earlier ones take for a repeat.
+    await mark(order, 'failed')
+    return await mark(order, 'returned')
+  }
 
   await untilOrder(auctionId, 'delivered')
   if (lot === 'merged')

@@ -113,7 +113,9 @@ describe.runIf(hasChromium())('checkout and invoices', () => {
     // The desk reads the bill again after each of its own changes. A late read would include the next lot.
     const changeBill = (button: string) =>
       Promise.all([page.waitForResponse(/\/checkout\?/), findButton(page, button).click()])
-    await changeBill('Remove Shipping')
+    await findButton(page, 'Remove Shipping').click()
+    await waitForText(page.getByRole('dialog'), 'Remove “Shipping”?')
+    await changeBill('Remove')
     await waitForBalance(page, '$115.00')
     await changeBill('Issue invoice')
     await waitForText(page, 'Not paid')

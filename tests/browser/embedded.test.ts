@@ -62,8 +62,23 @@ test.runIf(here)('CLIENT28 a page on another origin bids through <martillo-aucti
   })
   await page.goto(listening)
   await page.getByText("A ship's clock").waitFor()
+  const other = await operator.createAuction({ title: 'A sextant', openingBid: 500, durationMs: 3_600_000 })
+  const embed = (id: string) =>
+    page.locator('martillo-auction').evaluate((element, next) => element.setAttribute('auction', next), id)
   await page.locator('#bid-amount').fill('120')
-  await page.getByRole('button', { name: 'Place bid' }).click()
+
+  // ROOM7: the element follows a bid that has no prompt response, even if the host page has gone on to another lot.
+  house.process.kill('SIGSTOP')
+  try {
+    await page.getByRole('button', { name: 'Place bid' }).click()
+    await page.getByText('Your bid is still being sent').waitFor()
+    await embed(other.id)
+  } finally {
+    house.process.kill('SIGCONT')
+  }
+  await page.getByText("Your bid was accepted A ship's clock").waitFor()
+  await page.getByText('A sextant').waitFor()
+  await embed(auction.id)
   await page.getByText('You are in the lead', { exact: true }).waitFor()
   const bids = await operator.bids(auction.id, {})
   expect(bids.bids).toMatchObject([{ price: 10_000 }])

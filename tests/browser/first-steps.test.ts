@@ -184,7 +184,7 @@ describe.runIf(hasChromium())('the first steps', () => {
     await inspect(visitor, 'called-off')
     await waitForText(office, 'The sale is called off.')
     await inspect(office, 'called-off-overview')
-    for (const name of ['desk', 'room']) {
+    for (const name of ['desk', 'room', 'projector']) {
       await office.goto('about:blank')
       await office.goto(`${house.url}/#/${name}/${id}`)
       await waitForText(office, 'The sale is called off.')

@@ -1,6 +1,6 @@
 /** Appeals, fixed-price items, the clerk's entry and the projector in Chromium. The gala journey covers plain donations. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { getProgress } from '../../clients/core/billing/giving.ts'
+import { getGiving, getProgress } from '../../clients/core/billing/giving.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { findButton, findLink, findPanel, submitDialog, waitForText } from '../support/journey.ts'
@@ -112,5 +112,59 @@ describe.runIf(hasChromium())('giving', () => {
     await submitDialog(visitor, {}, 'Donate $25')
     await waitForText(office.locator('.projector'), '$1,205')
     expect(errors).toEqual([])
+  })
+
+  test('a run of pledges stays with its appeal when another one opens and the clerk retypes the amount', async () => {
+    const http = houseHttp(house.url, house.operatorToken())
+    const { id } = await http.createSale({ title: 'Autumn Gala', mode: 'live' })
+    await http.send('POST', '/people', { name: 'Cy Cooper', saleId: id, paddle: 1 })
+    const office = await open(house.operatorToken(), `manage/${id}/giving`, 'desktop')
+    const entry = findPanel(office, 'Enter pledges')
+    await entry.waitFor()
+
+    async function addAppeal(title: string): Promise<void> {
+      await http.send('POST', `/sales/${id}/appeals`, { title, levels: [{ amount: 100_00 }] })
+      await entry.locator('option', { hasText: title }).waitFor({ state: 'attached' })
+    }
+    async function pledge(amount: string): Promise<void> {
+      await entry.getByLabel('Amount').fill('')
+      await entry.getByLabel('Amount').pressSequentially(amount)
+      await entry.getByLabel('Paddle number').fill('1')
+      await findButton(entry, 'Add pledge').click()
+      await waitForText(entry, new RegExp(`${amount}.00Added`))
+    }
+
+    await addAppeal('A new roof')
+    await pledge('100')
+    await addAppeal('Library books')
+    await pledge('50')
+
+    const { appeals } = await getProgress(http, id)
+    expect(appeals.map(({ raised }) => raised)).toEqual([150_00, 0])
+    await office.close()
+  })
+
+  test.each([
+    ['appeals', 'Add an appeal', { Title: 'A new roof', Levels: '100' }],
+    ['items', 'Add an item', { Title: 'Raffle ticket', Price: '10', Stock: '3' }],
+  ] as const)('saving again after a lost response adds to the %s once', async (kind, label, fields) => {
+    const http = houseHttp(house.url, house.operatorToken())
+    const { id } = await http.createSale({ title: 'Winter Gala', mode: 'live' })
+    const office = await open(house.operatorToken(), `manage/${id}/giving`, 'desktop')
+    await office.route(`**/${kind}`, async (route) => {
+      await route.fetch()
+      await route.fulfill({ status: 500, json: { status: 500, code: 'internal', title: 'Lost' } })
+    })
+
+    await findButton(office, label).click()
+    const dialog = office.getByRole('dialog')
+    for (const [name, value] of Object.entries(fields)) await dialog.getByLabel(name).first().fill(value)
+    await findButton(dialog, 'Save').click()
+    await waitForText(dialog, 'it will be recorded only once')
+
+    await office.unroute(`**/${kind}`)
+    await submitDialog(office, {}, 'Save')
+    expect((await getGiving(http, id))[kind]).toHaveLength(1)
+    await office.close()
   })
 })

@@ -138,6 +138,11 @@ test.runIf(here)('AFTER14 an order that cannot be delivered says so while it is 
   await bought.getByText('A sextant').click()
   await bob.locator('.step[data-tone="now"]').getByText('Delivery').waitFor()
   carrierStatus = 422
+  const [order] = (await operator.saleOrders({ auction: auctionId })).orders
+  const staff = await pageOf(house.operatorToken())
+  await staff.goto(bob.url())
+  await staff.getByText('The carrier did not deliver the lot (no such address).').waitFor()
+  await markOrder(operator, order?.id ?? '', { status: 'failed' })
   await bob.getByText('Reason: no such address. The payment was refunded.').waitFor()
   await expect
     .poll(() => bob.locator('.step').allTextContents())

@@ -83,12 +83,18 @@ test.runIf(here)(
     await pressInMore(page, 'Close now', 'Bidding')
     await findButton(page, 'Close the lots').click()
     await waitForText(phone, 'Sale ended')
+    const projector = await browser.newPage({ viewport: screens.desktop })
+    await projector.goto(`${house.url}/#/projector/${id}`)
+    await waitForText(projector.locator('.projector-code'), /Scan to give.*Bidding is over/)
+    await keepScreenshot(projector, 'whole-sale/projector')
 
     await pressInMore(page, 'Undo the close', 'Bidding')
     await findButton(page, 'Reopen the lots').waitFor()
     await expectAccessible(page, 'reopen')
     await submitDialog(page, { 'Reason for the change': 'The Wi-Fi failed' }, 'Reopen the lots')
     await waitForText(phone, 'Bidding closes')
+    await waitForText(projector.locator('.projector-code'), /Scan to bid or give.*Bidding closes/)
+    await projector.close()
     expect((await http.lots(id)).lots).toMatchObject(Array(2).fill({ status: 'open', price: 10_000 }))
 
     const later = new Date(closesAt + 7_200_000).toISOString().slice(0, 16)
@@ -117,6 +123,65 @@ test.runIf(here)(
     await page.close()
   },
 )
+
+test.runIf(here)(
+  'WHOLE1 a manager repeats an extension whose response was lost, and it counts once',
+  async () => {
+    const { closesAt, id } = await openGala()
+    await http.send('PUT', `/sales/${id}/staff/mia`, { jobs: ['manager'] })
+    const page = await openPage(await tokenFor(house, 'mia', 'seller'), `manage/${id}`, {
+      viewport: screens.desktop,
+    })
+    const readExtension = async () => ((await http.auction(lotIdOf(id, '1'))).closesAt - closesAt) / 60_000
+
+    async function pressAndLoseResponse(label: string): Promise<void> {
+      await page.route('**/extend', async (route) => {
+        await route.fetch()
+        await route.fulfill({ status: 500, json: { status: 500, code: 'internal', title: 'Lost' } })
+      })
+      await findButton(page, label).click()
+      await waitForText(page, 'it will be recorded only once')
+      await page.unroute('**/extend')
+    }
+
+    await findButton(page, 'Extend everything').click()
+    await pressAndLoseResponse('Extend the lots')
+    await findButton(page, 'Extend the lots').click()
+    await waitForText(page, 'Lots extended: 2.')
+    expect(await readExtension()).toBe(10)
+
+    await page.goto(`${house.url}/#/auction/${lotIdOf(id, '1')}`)
+    await findButton(page, 'Remove bids…').waitFor()
+    await pressAndLoseResponse('Add 5 minutes')
+    const shown = new Date(closesAt + 15 * 60_000)
+    const minute = String(shown.getUTCMinutes()).padStart(2, '0')
+    const newClose = page.getByText(new RegExp(`${shown.getUTCHours() % 12 || 12}:${minute}\\s[AP]M`))
+    await newClose.first().waitFor({ state: 'attached' })
+    await findButton(page, 'Add 5 minutes').click()
+    await waitForText(page, 'Your earlier press had already added five minutes.')
+    expect(await readExtension()).toBe(15)
+
+    await findButton(page, 'Add 5 minutes').click()
+    await waitForText(page, 'Extended by five minutes.')
+    expect(await readExtension()).toBe(20)
+    await page.close()
+  },
+)
+
+test.runIf(here)('a cataloguer can edit a lot from its page, but not change its time', async () => {
+  const { id } = await openGala()
+  await http.send('PUT', `/sales/${id}/staff/cat`, { jobs: ['cataloguer'] })
+  const page = await openPage(await tokenFor(house, 'cat', 'seller'), `auction/${lotIdOf(id, '1')}`, {
+    viewport: screens.desktop,
+  })
+
+  const edit = page.locator('.lot-controls').getByRole('link', { name: 'Edit' })
+  await edit.waitFor()
+  expect(await findButton(page, 'Add 5 minutes').count()).toBe(0)
+  await edit.click()
+  await page.getByLabel('Title').first().waitFor()
+  await page.close()
+})
 
 test.runIf(here)('a premium is lowered when half the invoices are paid', async () => {
   const { id, page } = await openGala()

@@ -172,7 +172,11 @@ async function drill(options: DrillOptions): Promise<DrillReport> {
       ])
     }
     await resales.finish()
-    await settle(() => scene.countEnded(), count + resales.orderCount, options)
+    const countEnded = async (): Promise<number> => {
+      await resales.cancelRefusedDeliveries()
+      return await scene.countEnded()
+    }
+    await settle(countEnded, count + resales.orderCount, options)
     const {
       faults: wrong,
       money,

@@ -187,10 +187,14 @@ async function drill(options: DrillOptions): Promise<DrillReport> {
     }
     const plan = [...planScaling(services, (name) => scene.urlOf(name), untilOrdersFlow), ...planOf(scene)]
     const faults = await breakAll(plan, market, resales, carried, options)
+    const countEnded = async (): Promise<number> => {
+      await resales.cancelRefusedDeliveries()
+      return await endedOrders(scene.urlOf('orders'))
+    }
     // The last resales wait behind the backlog of plain sales.
-    await settle(() => endedOrders(scene.urlOf('orders')), market.sales.length, options)
+    await settle(countEnded, market.sales.length, options)
     await resales.finish()
-    await settle(() => endedOrders(scene.urlOf('orders')), market.sales.length + resales.orderCount, options)
+    await settle(countEnded, market.sales.length + resales.orderCount, options)
     options.note('the state is restored')
     await resales.sellAcrossRestore(
       () => backUpState(services as OrderServices),

@@ -13,7 +13,6 @@ import {
   HouseHttp,
   isEnded,
   jsonCodec,
-  msgpackCodec,
   Session,
   type Transport,
   type WebSocketClass,
@@ -25,6 +24,7 @@ import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
 import type { AuctionId, RequestId } from '../../protocol/ids.ts'
 import { lotOfId } from '../../protocol/sales/lots.ts'
 import type { PublicEventFrame } from '../../protocol/socket/server-frames.ts'
+import { msgpackCodec } from '../support/msgpack-codec.ts'
 import { until } from '../support/processes.ts'
 import type { AuditInput } from './audit.ts'
 import { auditNotifications } from './audit-notifications.ts'

@@ -2,10 +2,13 @@
  * Sales that do not stay as the hammer left them, for the after-sale chaos tests: a purchase that is voided, a lot that is reopened
  * and sold to somebody else, a second chance, and a lot that closes again after a restore. It also plays the staff who settle them.
  */
-import { listAuctionPurchases, voidPurchase } from '../../clients/core/billing/index.ts'
+
+import { chunk } from 'es-toolkit'
+import { listAuctionPurchases, markOrder, voidPurchase } from '../../clients/core/billing/index.ts'
 import { listPaymentProblems, resolvePaymentProblem } from '../../clients/core/billing/payment-problems.ts'
 import type { HouseHttp } from '../../clients/core/index.ts'
 import type { AuctionId, SubjectId } from '../../protocol/ids.ts'
+import { laterWorkKinds } from '../../protocol/sales/later-work.ts'
 import { until } from '../support/until.ts'
 import { auditInvoices, readBooks } from './audit-invoices.ts'
 import { type Act, type Audit, audit, auditedOrders } from './audit-orders.ts'
@@ -96,7 +99,7 @@ export class Resales {
     await this.#ada.placeBid({ auctionId: id, amount: 1_000 })
     await this.#close(id)
     await pause(delayMs)
-    await this.#operator.direct(id, 'reopen', {})
+    await this.#operator.direct(id, 'reopen', { override: laterWorkKinds })
     await this.#bob.placeBid({ auctionId: id, amount: 5_000 })
     await this.#close(id)
     this.counts.reopened++
@@ -107,8 +110,17 @@ export class Resales {
     this.counts.secondChances++
   }
 
+  /** Cancels every order that a carrier's refusal has parked. A mark that fails is tried again by the next call. */
+  async cancelRefusedDeliveries(): Promise<void> {
+    const { parked } = await this.#operator.parkedOrders(1_000)
+    const refused = parked.filter(({ reason }) => reason?.startsWith('the carrier did not deliver'))
+    for (const some of chunk(refused, 20))
+      await Promise.allSettled(some.map(({ id }) => markOrder(this.#operator, id, { status: 'failed' })))
+  }
+
   /** Accepts the open offers, and retries the parked orders of these lots. Resolves with whether any was parked. */
   async #tend(): Promise<boolean> {
+    await this.cancelRefusedDeliveries()
     for (const { id, status } of (await this.#ada.offers(1_000)).offers)
       if (status === 'open') await this.#ada.answerOffer(id, true)
     const { parked } = await this.#operator.parkedOrders(1_000)

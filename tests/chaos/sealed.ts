@@ -8,10 +8,11 @@
  * To prove that the scan works, it must find the amounts after the close, and a planted amount in places that
  * never have any. Source: docs/internals/spec.md SEALED2, SECRET1.
  */
-import { type Codec, jsonCodec, msgpackCodec, type Session } from '../../clients/core/index.ts'
+import { type Codec, jsonCodec, type Session } from '../../clients/core/index.ts'
 import type { AuctionId, GroupId, ServerId } from '../../protocol/ids.ts'
 import { type RemoteCluster, reads } from '../../state-cluster/index.ts'
 import { openSession, transport } from '../support/bidder.ts'
+import { msgpackCodec } from '../support/msgpack-codec.ts'
 import { healthHeaders, until } from '../support/processes.ts'
 import { openLink } from './cluster-link.ts'
 import { type Drill, type DrillOptions, type DrillReport, play, type Scene } from './drill.ts'

@@ -16,7 +16,10 @@ import { goldenFrames } from '../support/golden-frames.ts'
 import { call, hasTool, root } from '../support/processes.ts'
 
 const python = '/usr/bin/python3'
-const hasPython = hasTool('python3-websockets', python, ['-c', 'import websockets'])
+const hasPython = hasTool('python3-urllib3 and python3-websockets', python, [
+  '-c',
+  'import urllib3, websockets',
+])
 const bidderCount = 20
 const bidsEach = 30
 

@@ -53,6 +53,26 @@ describe.each(versions)('the house with a past of %s', (version) => {
     expect(await ask(lotPath)).toMatchObject({ status: 'open', bidCount, highBidder, price })
   })
 
+  test('CONSIGN3, CONSIGN9: a consignor whose terms changed in mid-sale keeps each rate, and her lots', async () => {
+    const { ask } = await open()
+    const path = `/sales/${kept.consignedSaleId}`
+    const readStatement = async () => (await ask(`${path}/statements`))['statements'][0]
+    const before = await readStatement()
+    await ask('/house', { features: 'all' })
+    expect(await readStatement()).toMatchObject({ due: before.due, lots: before.lots })
+
+    await ask('/consignors', { name: 'Mary Brown', code: 'MB2', commission: { bands: [] } })
+    await ask(`/purchases/${before.lots[0].purchaseId}/correction`, { price: 99_000, reason: 'A slip' })
+    const { lots } = await readStatement()
+    expect(lots.map(({ commission, terms }: Json) => [commission, terms.bands[0].basisPoints])).toEqual([
+      [9_900, 1_000],
+      [20_000, 2_000],
+    ])
+    expect(await ask(`/auctions/${lots[0].auctionId}/terms`)).toMatchObject({
+      keptConsignorId: before.consignorId,
+    })
+  })
+
   test('PERSON9: a stopped address gets its own alerts again', async () => {
     const { ask, mail } = await open()
     const { id } = await ask('/sales', { title: 'Spring', mode: 'live' })

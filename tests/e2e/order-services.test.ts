@@ -6,6 +6,7 @@ import { json } from 'node:stream/consumers'
 import { Webhook } from 'standardwebhooks'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { hasPostgres, testPostgres } from '../../services/after-sale/testing/postgres.ts'
+import { read } from '../chaos/audit-orders.ts'
 import { Door } from '../chaos/door.ts'
 import { openLimits } from '../chaos/drill.ts'
 import { folderForTest } from '../support/backups.ts'
@@ -119,36 +120,23 @@ test('AFTER19 a service without its settings says which ones it needs', async ()
   expect(stderr).toMatch(/MARTILLO_PAYMENTS_DATABASE_URL.*MARTILLO_AFTER_SALE_SERVICES/s)
 })
 
-test('BACKUP10 a service touches neither its database nor the broker until orders responds, which it does not in a trial', async () => {
-  let isLive = false
-  let refusals = 0
-  const orders = await Door.open(async (_, response) => {
-    if (!isLive) refusals += 1
-    response.writeHead(isLive ? 200 : 503).end('{"answer":[]}')
+/** A payments service whose orders service responds only while `orders.isLive`, as in a trial or an outage. */
+async function openPayments(env: NodeJS.ProcessEnv) {
+  const orders = { isLive: false, refusals: 0 }
+  const door = await Door.open(async (_, response) => {
+    if (!orders.isLive) orders.refusals += 1
+    response.writeHead(orders.isLive ? 200 : 503).end('{"answer":[]}')
   })
-  onTestFinished(() => orders.close())
-  let connections = 0
-  const outside = createServer((socket) => {
-    connections += 1
-    socket.destroy()
-  })
-  await once(outside.listen(0, '127.0.0.1'), 'listening')
-  onTestFinished(() => void outside.close())
+  onTestFinished(() => door.close())
 
-  const outsideHost = `127.0.0.1:${(outside.address() as AddressInfo).port}`
-  const services = ['orders', 'payments', 'distribution', 'delivery'].map((name) => `${name}=${orders.url}`)
+  const services = ['orders', 'payments', 'distribution', 'delivery'].map((name) => `${name}=${door.url}`)
   const token = 't'.repeat(32)
   const port = await freePort()
   const dataDir = folderForTest()
   const payments = new Station({
     name: 'payments',
     argv: [builtMain(), 'payments', '--port', String(port), '--data', dataDir, '--json'],
-    env: {
-      MARTILLO_AFTER_SALE_SERVICES: services.join(','),
-      MARTILLO_AFTER_SALE_TOKEN: token,
-      MARTILLO_PAYMENTS_DATABASE_URL: `postgres://martillo@${outsideHost}/payments`,
-      MARTILLO_AMQP_URL: `amqp://${outsideHost}`,
-    },
+    env: { MARTILLO_AFTER_SALE_SERVICES: services.join(','), MARTILLO_AFTER_SALE_TOKEN: token, ...env },
     logFile: join(dataDir, 'payments.log'),
     dataDir,
     address: '127.0.0.1',
@@ -157,14 +145,63 @@ test('BACKUP10 a service touches neither its database nor the broker until order
   onTestFinished(() => payments.kill())
   await payments.start()
 
-  await vi.waitUntil(() => refusals >= 3, patience)
-  expect(connections).toBe(0)
-  expect(await call(payments.url, 'POST', '/payments/parked', { token, body: {} })).toMatchObject({
-    status: 503,
-  })
-  expect(payments.log).toContain('orders does not run in drill mode')
+  const readStatus = async (): Promise<number> =>
+    (await call(payments.url, 'POST', '/payments/parked', { token, body: 10 })).status
+  return { orders, payments, readStatus }
+}
 
-  isLive = true
-  await vi.waitUntil(() => connections > 0, patience)
-  expect(await payments.stop()).toMatchObject({ code: 0 })
-})
+test.runIf(hasPostgres)(
+  'BACKUP10 a service restarts while orders is down, unless its database was restored',
+  async () => {
+    const url = await (await testPostgres()).urlOf('restarted')
+    const { orders, payments, readStatus } = await openPayments({ MARTILLO_PAYMENTS_DATABASE_URL: url })
+    await payments.kill()
+    await payments.start()
+    expect(await readStatus()).toBe(200)
+
+    // A restore creates the table again, with the same rows.
+    await payments.kill()
+    await read(
+      url,
+      `alter table live_marks rename to dumped;
+       create table live_marks (like dumped including all);
+       insert into live_marks table dumped`,
+    )
+    await payments.start()
+    expect(await readStatus()).toBe(503)
+    expect(payments.log).toContain('orders does not run in drill mode')
+
+    orders.isLive = true
+    await expect.poll(readStatus, patience).toBe(200)
+    orders.isLive = false
+    await payments.kill()
+    await payments.start()
+    expect(await readStatus()).toBe(200)
+  },
+)
+
+test.runIf(hasPostgres)(
+  'BACKUP10 a service with a new database leaves it and the broker alone until orders responds',
+  async () => {
+    let connections = 0
+    const broker = createServer((socket) => {
+      connections += 1
+      socket.destroy()
+    })
+    await once(broker.listen(0, '127.0.0.1'), 'listening')
+    onTestFinished(() => void broker.close())
+
+    const url = await (await testPostgres()).urlOf('trial')
+    const { orders, payments } = await openPayments({
+      MARTILLO_PAYMENTS_DATABASE_URL: url,
+      MARTILLO_AMQP_URL: `amqp://127.0.0.1:${(broker.address() as AddressInfo).port}`,
+    })
+    await vi.waitUntil(() => orders.refusals >= 3, patience)
+    expect(connections).toBe(0)
+    expect(await read(url, 'select from pg_stat_user_tables')).toEqual([])
+
+    orders.isLive = true
+    await vi.waitUntil(() => connections > 0, patience)
+    expect(await payments.stop()).toMatchObject({ code: 0 })
+  },
+)

@@ -11,7 +11,10 @@ import { TestHouse } from '../../server/testing/test-server.ts'
 import { hasTool, removeFolder, root, temporaryFolder } from '../support/processes.ts'
 
 const python = '/usr/bin/python3'
-const hasPython = hasTool('python3-websockets', python, ['-c', 'import websockets'])
+const hasPython = hasTool('python3-urllib3 and python3-websockets', python, [
+  '-c',
+  'import urllib3, websockets',
+])
 
 async function openHouse(serverUrls: string[] = []): Promise<TestHouse> {
   const house = await TestHouse.open({ clock: systemClock, settings: { serverUrls } })

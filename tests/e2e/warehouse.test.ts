@@ -179,6 +179,21 @@ describe.runIf(hasPostgres)('the warehouse', () => {
       .toMatchObject({ counts: { all: 4, payment: 1, packing: 1, delivery: 0 } })
   })
 
+  test("AFTER32 the seller of a single item gets a slip with the buyer's name and address", async () => {
+    const { token: seller } = await ask('POST', '/tokens', { subject: 'sal', roles: ['seller'] })
+    const bea = await register('Bea Buyer')
+    const item = { title: 'A lamp', openingBid: 5_000, durationMs: 3_600_000 }
+    const { id: auctionId } = await ask('POST', '/auctions', item, seller)
+    await ask('POST', '/bids', { auctionId, amount: 5_000 }, bea.token)
+    await ask('POST', `/auctions/${auctionId}/close`, {})
+
+    const listOrders = async () => (await list(seller, `view=office&auction=${auctionId}`)).orders
+    await expect.poll(listOrders, patience).toHaveLength(1)
+    const orders = await listOrders()
+    await mark(house.operatorToken(), orders[0] as SaleOrderBody, 'paid')
+    expect((await printSlip(seller, auctionId, orders)).text).toMatch(/Bea Buyer.*Street/s)
+  })
+
   test('AFTER11 a long list comes in pages, by buyer, and every row has its title and amount', async () => {
     const dealers = await Promise.all(['Di', 'Ed', 'Flo', 'Gus', 'Hal'].map(register))
     const buyers = Array.from({ length: 105 }, (_, at) => dealers[at % dealers.length] as Person)

@@ -1,4 +1,4 @@
-/** The built server on a new data folder, with local stand-ins for Stripe, Twilio, the mail server and webhooks. */
+/** The built server on a new data folder, with local stand-ins for Stripe, Twilio, the mail server, an identity provider and webhooks. */
 
 import { chmodSync, createWriteStream, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
@@ -7,10 +7,12 @@ import { join } from 'node:path'
 import { buffer, text } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
 import { setTimeout } from 'node:timers/promises'
-import { attempt, sumBy } from 'es-toolkit'
+import { attempt, isEqual, sumBy } from 'es-toolkit'
+import { Authority, issuer } from '../support/authority.ts'
 import { type MailServer, startMailServer } from '../support/mail-server.ts'
 import { builtMain, collect, localEnv, root, spawnMartillo, temporaryFolder } from '../support/processes.ts'
 import { type PushService, startPushService } from '../support/push-service.ts'
+import { holdUpgrade, lastRelease, unpackRelease } from '../support/releases.ts'
 import { Station } from '../support/station.ts'
 import { FakeStripe } from '../support/stripe/fake-stripe.ts'
 import { LocalTwilio } from '../support/twilio.ts'
@@ -46,6 +48,31 @@ const withoutInherited = Object.fromEntries(
     .map((name) => [name, undefined]),
 )
 
+/** The settings that name no stand-in. */
+const baseSettings: NodeJS.ProcessEnv = {
+  ...withoutInherited,
+  ...localEnv,
+  HOLD_MARTILLO_UPGRADE: undefined,
+  AWS_EC2_METADATA_DISABLED: 'true',
+  MARTILLO_PUBLIC_URL: publicUrl,
+  // Setup from the office would connect to any host that a request names.
+  MARTILLO_OFFICE_SETUP: 'false',
+  MARTILLO_GROUP_COUNT: '3',
+  MARTILLO_DRAIN_GRACE_MS: '0',
+}
+
+function createServerStation(main: string, dataDir: string, env: NodeJS.ProcessEnv): Station {
+  return new Station({
+    name: 'server',
+    dataDir,
+    logFile: `${dataDir}.log`,
+    address: '127.0.0.1',
+    port: 0,
+    argv: [main, 'start', '--json', '--port', '0', '--data', dataDir],
+    env,
+  })
+}
+
 interface Services {
   readonly mail: MailServer
   readonly stripe: FakeStripe
@@ -53,6 +80,7 @@ interface Services {
   readonly twilio: LocalTwilio
   readonly push: PushService
   readonly providers: OrderProviders
+  readonly authority: Authority
 }
 
 export interface Build {
@@ -64,12 +92,16 @@ export interface Build {
   readonly hasOtherServer?: boolean
   /** Turns the after-sale services on. */
   readonly orderMode?: OrderMode | undefined
+  /** The last release creates the data folder, and this build then keeps the newer features off until `upgrade`. */
+  readonly startsBeforeUpgrade?: boolean
 }
 
 export class Deployment {
   readonly services: Services
   readonly orderMode: OrderMode | undefined
   hasBug = false
+  /** Whether only the last release's features are on. */
+  awaitsUpgrade = false
   readonly #folder = temporaryFolder()
   readonly #backupFile = join(this.#folder, 'backup.tar.gz')
   readonly #faultFile = join(this.#folder, 'fault')
@@ -101,18 +133,19 @@ export class Deployment {
   }
 
   static async start(build: Build): Promise<Deployment> {
-    const [mail, stripe, receiver, twilio, push, providers] = await Promise.all([
+    const [mail, stripe, receiver, twilio, push, providers, authority] = await Promise.all([
       startMailServer(),
       FakeStripe.start({ livemode: build.isInstrumented === true }),
       startReceiver(),
       LocalTwilio.start(),
       startPushService(),
       startOrderProviders(),
+      Authority.open(),
     ])
-    const deployment = new Deployment({ mail, stripe, receiver, twilio, push, providers }, build)
+    const deployment = new Deployment({ mail, stripe, receiver, twilio, push, providers, authority }, build)
     process.once('exit', deployment.#stopDatabases)
     try {
-      await deployment.#start()
+      await (build.startsBeforeUpgrade ? deployment.#startAfterLastRelease() : deployment.#start())
       return deployment
     } catch (error) {
       await deployment.stop()
@@ -127,12 +160,13 @@ export class Deployment {
   }
 
   async stop(): Promise<void> {
-    const { mail, providers, push, receiver, stripe, twilio } = this.services
+    const { authority, mail, providers, push, receiver, stripe, twilio } = this.services
     await this.#station.kill()
     this.#stopDatabases()
     process.off('exit', this.#stopDatabases)
     this.#agent.destroy()
     stripe.close()
+    authority.close()
     await Promise.all([mail.close(), receiver.stop(), twilio.close(), push.close(), providers.server.stop()])
     await rm(this.#folder, { recursive: true, force: true, maxRetries: 10 })
   }
@@ -143,9 +177,13 @@ export class Deployment {
     attempt(() => process.kill(Number.parseInt(readFileSync(pidFile, 'utf8'), 10), 'SIGQUIT'))
   }
 
+  get isOfCheckout(): boolean {
+    return this.#main.startsWith(join(root, 'dist'))
+  }
+
   /** Another build may be a release that refuses the settings. */
   get sendsTexts(): boolean {
-    return this.#main.startsWith(join(root, 'dist'))
+    return this.isOfCheckout
   }
 
   get url(): string {
@@ -273,9 +311,38 @@ export class Deployment {
     await this.#start()
   }
 
+  /** Switches the newest features on. At a restart without the hold, the server does that by itself. */
+  async upgrade(way: 'request' | 'restart'): Promise<void> {
+    this.awaitsUpgrade = false
+    if (way === 'restart') await this.interrupt('restart')
+    else await this.send({ method: 'POST', path: '/house', caller: operator, body: { features: 'all' } })
+
+    // After a restart, the switch waits for a backup that is taken in the background.
+    const isFinished = async (): Promise<boolean> => (await this.read('/house')).body.featuresOff.length === 0
+    await until('the newest features', isFinished).catch((error: Error) => {
+      throw this.explain('no upgrade', `after a ${way}: ${error.message}`)
+    })
+  }
+
+  /** A new data folder has every feature of the build that creates it. */
+  async #startAfterLastRelease(): Promise<void> {
+    const readFeatures = async (): Promise<string[]> => (await this.read('/house')).body.features
+    const own = this.#station
+    const main = unpackRelease(lastRelease(), join(this.#folder, 'last-release'))
+    this.#station = createServerStation(main, own.dataDir, baseSettings)
+    await this.#station.start()
+    const features = await readFeatures()
+    await this.#station.stop()
+
+    this.#station = own
+    this.awaitsUpgrade = true
+    await this.#start()
+    if (!isEqual(await readFeatures(), features)) throw this.explain('no hold', 'the features have changed')
+  }
+
   async #start(): Promise<void> {
     this.#agent.destroy()
-    await this.#station.start().catch((error: Error) => {
+    await this.#station.start(this.awaitsUpgrade ? holdUpgrade() : {}).catch((error: Error) => {
       throw new Finding('no start', error.message)
     })
     if (this.orderMode !== undefined)
@@ -286,45 +353,34 @@ export class Deployment {
   }
 
   #createStation(): Station {
-    const { mail, providers, push, stripe, twilio } = this.services
+    const { authority, mail, providers, push, stripe, twilio } = this.services
     const dataDir = join(this.#folder, `data-${this.#copies++}`)
-    return new Station({
-      name: 'server',
-      dataDir,
-      logFile: `${dataDir}.log`,
-      address: '127.0.0.1',
-      port: 0,
-      argv: [this.#main, 'start', '--json', '--port', '0', '--data', dataDir],
-      env: {
-        ...withoutInherited,
-        ...localEnv,
-        ...mail.env,
-        ...(this.sendsTexts && {
-          ...twilio.env,
-          ...push.env,
-          MARTILLO_TEXTS_COUNTRIES: 'US,ES',
-          MARTILLO_TEXTS_PER_DAY: '1000000',
-          MARTILLO_TEXTS_PER_NUMBER: '500',
-          MARTILLO_TEXTS_PER_SECOND: '1000',
-        }),
-        ...(this.#isInstrumented && {
-          NODE_OPTIONS: `--import ${new URL('instrument.mjs', import.meta.url)}`,
-          EXPLORE_FAULT_FILE: this.#faultFile,
-          EXPLORE_READERS_FILE: this.#readersFile,
-        }),
-        AWS_EC2_METADATA_DISABLED: 'true',
-        MARTILLO_PUBLIC_URL: publicUrl,
-        // Setup from the office would connect to any host that a request names.
-        MARTILLO_OFFICE_SETUP: 'false',
-        MARTILLO_GROUP_COUNT: '3',
-        MARTILLO_DRAIN_GRACE_MS: '0',
-        MARTILLO_STRIPE_KEY: stripe.key,
-        MARTILLO_STRIPE_WEBHOOK_SECRET: stripe.webhookSecret,
-        MARTILLO_PAYMENTS_URL: stripe.url,
-        // Reconciliation at an arbitrary moment would change the books between two reads.
-        MARTILLO_STRIPE_RECONCILE_MS: '3600000',
-        ...(this.orderMode && listOrderSettings(this.orderMode, providers)),
-      },
+    return createServerStation(this.#main, dataDir, {
+      ...baseSettings,
+      ...mail.env,
+      ...(this.sendsTexts && {
+        ...twilio.env,
+        ...push.env,
+        MARTILLO_TEXTS_COUNTRIES: 'US,ES',
+        MARTILLO_TEXTS_PER_DAY: '1000000',
+        MARTILLO_TEXTS_PER_NUMBER: '500',
+        MARTILLO_TEXTS_PER_SECOND: '1000',
+      }),
+      ...(this.#isInstrumented && {
+        NODE_OPTIONS: `--import ${new URL('instrument.mjs', import.meta.url)}`,
+        EXPLORE_FAULT_FILE: this.#faultFile,
+        EXPLORE_READERS_FILE: this.#readersFile,
+      }),
+      MARTILLO_TOKEN_ISSUER: issuer,
+      MARTILLO_JWKS_URL: authority.url,
+      MARTILLO_AUTHORITY_AUDIENCE: 'martillo',
+      MARTILLO_TOKEN_ROLES: 'operator=operator,seller=seller,bidder=bidder',
+      MARTILLO_STRIPE_KEY: stripe.key,
+      MARTILLO_STRIPE_WEBHOOK_SECRET: stripe.webhookSecret,
+      MARTILLO_PAYMENTS_URL: stripe.url,
+      // Reconciliation at an arbitrary moment would change the books between two reads.
+      MARTILLO_STRIPE_RECONCILE_MS: '3600000',
+      ...(this.orderMode && listOrderSettings(this.orderMode, providers)),
     })
   }
 

@@ -6,20 +6,20 @@ import { operations } from '../../protocol/operations/index.ts'
 import { expectClean } from './expectations.ts'
 import { runWalk } from './explore.ts'
 import { bugStories } from './stories/bug-stories.ts'
-import { Coverage } from './stories/steering.ts'
+import { Coverage, themeNames } from './stories/steering.ts'
 import { formatReport, Theatre } from './stories/stories.ts'
 import type { Report } from './stories/story.ts'
 import { Tally } from './tally.ts'
 
-/** One for each theme. */
-const stories = 14
+const stories = themeNames.length
 const pages = 5
 
 test('stories of every theme break no law, with pages open', { timeout: 1_800_000 }, async () => {
   const coverage = new Coverage()
   const reports: Report[] = []
   await Theatre.use({}, coverage, async (theatre) => {
-    for (const number of range(stories)) reports.push(...(await theatre.improvise(1, number, true, pages)))
+    for (const number of range(stories))
+      reports.push(...(await theatre.improvise(1, number, { isRepeatable: true, pages })))
   })
   expect(
     reports.map(formatReport).join('\n'),

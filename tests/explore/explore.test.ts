@@ -7,9 +7,11 @@ import { lawNumbers } from './laws/observer.ts'
 import { addresses } from './pages/addresses.ts'
 import { shorten } from './shorten.ts'
 import { Finding, type Step } from './steps.ts'
+import { closeUndoneLate, termsChangedInMidSale } from './stories/afterthought-stories.ts'
 import { bugStories } from './stories/bug-stories.ts'
 import { bouncedLotLeaves } from './stories/order-stories.ts'
 import { eveningWithEveryPage, savedStories } from './stories/saved-stories.ts'
+import { dayAfterDeparture, dayOfUpgrade, dayWithPlainTokens } from './stories/set-up-stories.ts'
 import { Coverage } from './stories/steering.ts'
 import { formatReport, Theatre } from './stories/stories.ts'
 import type { Report } from './stories/story.ts'
@@ -17,6 +19,15 @@ import { Tally } from './tally.ts'
 
 /** The first themes are about money. `every-theme.test.ts` has them all. */
 const stories = 3
+
+const writtenStories = [
+  ...savedStories,
+  closeUndoneLate,
+  termsChangedInMidSale,
+  dayWithPlainTokens,
+  dayAfterDeparture,
+  dayOfUpgrade,
+]
 
 describe('on one stage', { timeout: 900_000 }, () => {
   let theatre: Theatre
@@ -38,7 +49,8 @@ describe('on one stage', { timeout: 900_000 }, () => {
 
   test('improvised stories break no law', async () => {
     const reports: Report[] = []
-    for (const number of range(stories)) reports.push(...(await theatre.improvise(1, number, true, 0)))
+    for (const number of range(stories))
+      reports.push(...(await theatre.improvise(1, number, { isRepeatable: true, pages: 0 })))
     expect(
       reports.map(formatReport).join('\n'),
       `npm run explore -- --stories ${stories} --pages 0 --steps 0 --repeatable`,
@@ -46,7 +58,7 @@ describe('on one stage', { timeout: 900_000 }, () => {
     expect(theatre.coverage.episodes, theatre.coverage.format()).toBeGreaterThan(15 * stories)
   })
 
-  for (const story of savedStories) test(`${story.title} breaks no law`, () => expectClean(theatre, story))
+  for (const story of writtenStories) test(`${story.title} breaks no law`, () => expectClean(theatre, story))
   for (const story of bugStories)
     test(`law ${story.law} catches the bug ${story.bug}`, () => expectCaught(theatre, story))
 })

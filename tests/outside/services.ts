@@ -427,7 +427,7 @@ export const outsideServices: readonly OutsideService[] = [
   {
     name: "a state node's backup",
     testedIn: 'occasions.test.ts',
-    files: ['deployment/backup/state-nodes.ts'],
+    files: ['deployment/backup/open-download.ts'],
     protocol: http(),
     deadlineS: 120,
     slow: { steps: [{ seconds: 14 }], source: ownLimit },
@@ -456,11 +456,11 @@ export const outsideServices: readonly OutsideService[] = [
     files: ['services/after-sale/kit/database.ts', 'services/after-sale/kit/cdc.ts'],
     protocol: postgres,
     deadlineS: 65,
-    slow: { steps: [{ after: 'select', seconds: 60 }], source: 'the statement_timeout that we set' },
+    slow: { steps: [{ after: 'values', seconds: 60 }], source: 'the statement_timeout that we set' },
     check: 'after-sale',
     open(url) {
       const database = new Database({ url: `${url}/orders?user=test&password=test` })
-      return { call: () => database.rows('select'), close: () => database.close() }
+      return { call: () => database.rows('values'), close: () => database.close() }
     },
   },
   {

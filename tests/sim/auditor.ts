@@ -13,7 +13,7 @@ import { isOfArchive } from './archive-rule.ts'
 import { isSame } from './checks.ts'
 import { summariseEdit } from './edit-rule.ts'
 import { isOfExchange } from './exchange-rule.ts'
-import { alignGroup, endSilence, extendLot, holdPrice } from './model/deadlines.ts'
+import { alignGroup, endSilence, extendLot, freezePrice } from './model/deadlines.ts'
 import { countPasses } from './model/house.ts'
 import { findLeastLoaded } from './model/live-servers.ts'
 import { LongInterruptions } from './model/long-interruption.ts'
@@ -36,7 +36,7 @@ export class Auditor extends Model {
     settings: () => this.settings,
     endSilence: (owner) => endSilence(this, owner),
     extend: (lot, closesAt) => extendLot(this, lot, closesAt, 'outage'),
-    holdPrice: (lot, holdMs) => holdPrice(this, lot, this.atMs - this.readClock(lot), holdMs),
+    freezePrice: (lot, holdMs) => freezePrice(this, lot, this.atMs - this.readClock(lot), holdMs),
     loseBidders: (bidders) => this.lostRooms.lose(bidders, this.atMs),
   })
   readonly longInterruptions = new LongInterruptions()

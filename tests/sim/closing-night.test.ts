@@ -133,7 +133,7 @@ describe('other situations', () => {
     }),
   )
 
-  test('FAIR21 after a loss 100 s before the close, staff do not end the hold, and the bidders do', () =>
+  test('FAIR21 after a loss 100 s before the close, staff do not end the wait, and the bidders do', () =>
     checkSituation({
       lots: { 'sale:1': '20:00:00' },
       bidders: 24,
@@ -149,7 +149,7 @@ describe('other situations', () => {
       toleranceMs: 1_200,
     }))
 
-  test('FAIR16 a bidder who stayed connected ends the hold, and only the sale waits for the others', () =>
+  test('FAIR16 a bidder who stayed connected ends the wait, and only the sale waits for the others', () =>
     checkSituation({
       lots: { 'sale:1': '20:00:00', item: '20:00:10' },
       bidders: 24,

@@ -7,7 +7,7 @@
 
 import { sha256 } from '../../lib/runtime/signatures.ts'
 import { leafHash, nodeHash } from '../../protocol/ledger/merkle.ts'
-import { areEqual, utf8 } from '../../protocol/ledger/primitives.ts'
+import { areEqual } from '../../protocol/ledger/primitives.ts'
 import { leafOf, saltsFrom } from '../../state-cluster/ledger/leaves.ts'
 import {
   decodeEvent,
@@ -50,7 +50,7 @@ export class ProofRule {
     this.#leaves ??= this.#journal
       .slice(base)
       .map(({ event, position }) =>
-        leafHash(sha256, utf8(leafOf(decodeEvent(encodeEvent(event)), position, saltsAt(position)).leaf)),
+        leafHash(sha256, leafOf(decodeEvent(encodeEvent(event)), position, saltsAt(position)).leaf),
       )
     const size = state.group.eventsMade - base
     const leaves = this.#leaves.slice(0, size)

@@ -18,7 +18,7 @@ interface Auditing {
   endSilence(owner: ModelServer): void
   extend(lot: ModelLot, closesAt: number): void
   /** Stops a falling price for at least `holdMs`. */
-  holdPrice(lot: ModelLot, holdMs: number): void
+  freezePrice(lot: ModelLot, holdMs: number): void
   loseBidders(bidders: readonly number[]): void
 }
 
@@ -308,7 +308,7 @@ export class RecoveryRule {
       if (lot.falling === undefined) this.#extendInOrder(lot, toMs, open, hold)
       else {
         this.add(lot, toMs - fromMs)
-        this.#auditing.holdPrice(lot, toMs - nowMs)
+        this.#auditing.freezePrice(lot, toMs - nowMs)
       }
     }
   }

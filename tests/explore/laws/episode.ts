@@ -1,14 +1,13 @@
 /** What the observer knows about one episode, and the arithmetic that the laws share. */
 
 import { sumBy } from 'es-toolkit'
-import type { ReceivedMail } from '../../support/mail-server.ts'
 import type { ShownPush } from '../../support/push-service.ts'
 import type { FakeStripe } from '../../support/stripe/fake-stripe.ts'
 import type { ReceivedText } from '../../support/twilio.ts'
 import type { Received } from '../../support/webhook-receiver.ts'
 import type { Json } from '../steps.ts'
 import type { Cast, Key } from '../stories/cast.ts'
-import type { Act, Refusal, Stage } from '../stories/stage.ts'
+import type { Act, Refusal, Stage, StoryMail } from '../stories/stage.ts'
 import type { View } from '../stories/view.ts'
 import type { Acquaintance } from './access.ts'
 import type { Unexplained } from './bills.ts'
@@ -26,7 +25,7 @@ export interface Episode {
   readonly after: View
   /** The devices and unused codes from before the episode. */
   readonly keys: readonly Key[]
-  readonly mail: readonly ReceivedMail[]
+  readonly mail: readonly StoryMail[]
   readonly texts: readonly ReceivedText[]
   readonly pushes: readonly ShownPush[]
 }

@@ -162,7 +162,12 @@ function* checkProgress(scene: Scene, order: Json, purchase: Json): Generator<Ve
   )
   const isKept = hasCause(scene, order, 'staff') || hasMoved(scene, order)
   const isPaidAndFree = payment === 'paid' && !hasAnyCause(scene, order)
-  if (isPaidAndFree || (payment !== 'partly' && !isKept && isReleaseFresh(scene, purchase))) {
+  const isRefused = after.providerCalls.some(
+    ({ answer, orderId, want }) => orderId === order.id && want === 'delivering' && answer === 'refused',
+  )
+  if (isRefused && order.state === 'prepared')
+    yield check("a carrier's refusal waits for staff", isParked || order.hold !== undefined, detail)
+  else if (isPaidAndFree || (payment !== 'partly' && !isKept && isReleaseFresh(scene, purchase))) {
     if (hasRival) yield exempt(rule, 'an undone order of the lot has not ended')
     else yield check(rule, listRestingStates(scene).includes(order.state), detail)
   }

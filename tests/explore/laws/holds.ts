@@ -2,7 +2,7 @@
  * The observer's own reading of what holds a lot although it is paid: its buyer's disputes and shipping, staff, or a new address.
  * It also judges how far a release reaches.
  */
-import { isEqual, sumBy, uniqBy } from 'es-toolkit'
+import { dropWhile, isEqual, sumBy, uniqBy } from 'es-toolkit'
 import type { Json } from '../steps.ts'
 import type { View } from '../stories/view.ts'
 import { type Bill, findBill, listBills, nameBill, sumInvoice } from './bills.ts'
@@ -58,15 +58,26 @@ function hasLeftDebt(view: View, bill: Bill, dispute: Json): boolean {
   )
 }
 
-/** The disputes that no other money on the bill covers. */
-function listUncovered(view: View, bill: Bill): Json[] {
-  const disputes = listDisputes(view, bill)
-  const open = disputes.filter(({ status }) => status !== 'lost')
-  const lost = disputes.filter((one) => one.status === 'lost' && bill.net > 0 && hasLeftDebt(view, bill, one))
-  return [...(sumBy(open, ({ amount }) => amount) > Math.max(0, -bill.net) ? open : []), ...lost]
+/** The open disputes, and the lost ones whose debt is unpaid. */
+function listUnsettled(view: View, bill: Bill): Json[] {
+  return listDisputes(view, bill).filter(
+    (one) => one.status !== 'lost' || (bill.net > 0 && hasLeftDebt(view, bill, one)),
+  )
 }
 
-/** The uncovered disputes in other sales whose payment a set-off has brought to this bill. */
+/** The unsettled disputes of the payments that this bill's people made for a partner, from whom they may be unlinked by now. */
+function listDisputesAsPartner(view: View, { family, saleId }: Bill): Json[] {
+  const isOwn = ({ paidBy, reference }: Json, { paymentId }: Json): boolean =>
+    reference === paymentId && family.includes(paidBy)
+  return listBills(view)
+    .filter((other) => other.saleId === saleId && !other.family.some((one) => family.includes(one)))
+    .flatMap((other) => {
+      const payments = listPayments(other.invoices)
+      return listUnsettled(view, other).filter((one) => payments.some((payment) => isOwn(payment, one)))
+    })
+}
+
+/** The unsettled disputes in other sales whose payment a set-off has brought to this bill. */
 function listFarDisputes(view: View, bill: Bill): Json[] {
   const hasSetOff = (invoices: readonly Json[], kind: string): boolean =>
     listPayments(invoices).some((one) => one.method === 'set_off' && one.kind === kind)
@@ -80,7 +91,7 @@ function listFarDisputes(view: View, bill: Bill): Json[] {
   return listBills(view)
     .filter(isSource)
     .flatMap((other) =>
-      listUncovered(view, other).filter((one) => other.invoices.some((invoice) => hasGone(invoice, one))),
+      listUnsettled(view, other).filter((one) => other.invoices.some((invoice) => hasGone(invoice, one))),
     )
 }
 
@@ -123,7 +134,8 @@ function listUnpaidShipping(view: View, bill: Bill): Json[] {
 function listCauses(view: View, purchase: Json): Record<'disputed' | 'shipping', string[]> {
   const bills = listBuyerBills(view, purchase)
   const disputes = bills.flatMap((bill) => [
-    ...listUncovered(view, bill),
+    ...listUnsettled(view, bill),
+    ...listDisputesAsPartner(view, bill),
     ...listFarDisputes(view, bill),
     ...listRecalledDisputes(view, bill),
   ])
@@ -182,18 +194,28 @@ function listAddresses(
   orderId: string,
   episodes: readonly Episode[],
 ): { buyerId: string; address: string | undefined }[] {
-  const hasBegun = (view: View): boolean =>
+  const isPacked = (view: View): boolean =>
     hasEvent(view.findOrder(orderId), 'OrderPrepared') ||
     view.providerCalls.some((call) => call.orderId === orderId && call.want === 'preparing')
-  const from = episodes.findLastIndex(
-    (one) => (hasBegun(one.after) && !hasBegun(one.before)) || confirmsAddress(one, orderId),
-  )
-  return (from < 0 ? [] : episodes.slice(from)).flatMap(({ after }) => {
-    const buyerId = after.findOrder(orderId)?.buyerId
-    const person = after.people[buyerId]
+  // Staff can print a slip as soon as the order waits for them.
+  const isReady = (view: View): boolean => {
+    const order = view.findOrder(orderId)
+    return order?.waitsForStaff === true && order.waitsFor === 'packing'
+  }
+  const begun = episodes.findIndex(({ after }) => isPacked(after) || isReady(after))
+  const confirmed = episodes.findLastIndex((one) => confirmsAddress(one, orderId))
+
+  const views = begun < 0 ? [] : episodes.slice(Math.max(begun, confirmed)).map(({ after }) => after)
+  const entries = views.flatMap((view) => {
+    const buyerId = view.findOrder(orderId)?.buyerId
+    const person = view.people[buyerId]
     // An erasure keeps the address for the parcel.
-    return person === undefined ? [] : { buyerId, address: person.postalAddress }
+    return person === undefined ? [] : { view, buyerId, address: person.postalAddress }
   })
+  // A first address needs no confirmation if it comes before the mark.
+  return dropWhile(entries, ({ address, view }) => address === undefined && !isPacked(view)).map(
+    ({ address, buyerId }) => ({ buyerId, address }),
+  )
 }
 
 /** Whether the order has had more than one address or buyer's record since it was packed. */

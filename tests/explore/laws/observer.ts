@@ -19,6 +19,7 @@ import { amountsAreTrue } from './amounts.ts'
 import { belowReserveIsTrue } from './below-reserve.ts'
 import { Unexplained } from './bills.ts'
 import { bookIsKept } from './book.ts'
+import { commissionChangesOnRequest, lotKeepsConsignor, purchaseKeepsTerms } from './consignors.ts'
 import type { Episode, Scene } from './episode.ts'
 import { lotLeavesOnce } from './handovers.ts'
 import { noticesAreTrue } from './interests.ts'
@@ -26,6 +27,7 @@ import { LastWords, lastWordIsTrue } from './last-word.ts'
 import { mailIsRecognised } from './mail-kinds.ts'
 import { mailedLinksWork } from './mailed-links.ts'
 import { booksMatchWorld, moneyKeepsOrigin, paidMeansPaid } from './money.ts'
+import { newRules } from './new-rules.ts'
 import { offerIsKept, offersAreTold } from './offers.ts'
 import {
   orderIsPaidOnce,
@@ -35,13 +37,16 @@ import {
   paidOrderIsPaid,
 } from './order-money.ts'
 import { outcomesAreTrue } from './outcomes.ts'
+import { ownPeopleCanWork } from './own-people.ts'
 import { actOnPersonIsPreviewed, historyShowsAmounts } from './person-acts.ts'
 import { practiceLeavesNoTrace } from './practice.ts'
 import { lastPushIsTrue } from './push.ts'
+import { lotThatLeftStaysSold, reopeningKeepsCorrections, reopeningMovesNoMoneyUnseen } from './reopenings.ts'
 import { previewIsEffect, replacementInherits } from './replacements.ts'
 import { lastTextIsTrue } from './texts.ts'
 import { sellerBindsNobody } from './trust.ts'
-import { type LawVerdict, underLaw, type Verdict } from './verdicts.ts'
+import { upgradeChangesNoAmount } from './upgrade.ts'
+import { exempt, type LawVerdict, underLaw, type Verdict } from './verdicts.ts'
 import { wholeOrNotAtAll } from './whole.ts'
 import { writtenOffIsNotRaised } from './write-offs.ts'
 
@@ -50,7 +55,14 @@ type Check = (scene: Scene) => Iterable<Verdict> | AsyncIterable<Verdict>
 const laws: Readonly<Record<number, readonly [name: string, ...Check[]]>> = {
   1: ['The books match the world', booksMatchWorld, orderIsPaidOnce],
   2: ['Money keeps its origin', moneyKeepsOrigin, orderKeepsItsMoney],
-  3: ['A replacement inherits', replacementInherits, orderSurvivesCorrection],
+  3: [
+    'A replacement inherits',
+    replacementInherits,
+    orderSurvivesCorrection,
+    reopeningKeepsCorrections,
+    lotKeepsConsignor,
+    purchaseKeepsTerms,
+  ],
   4: [
     'The preview is the effect',
     previewIsEffect,
@@ -58,6 +70,9 @@ const laws: Readonly<Record<number, readonly [name: string, ...Check[]]>> = {
     historyShowsAmounts,
     offerIsKept,
     orderShowsTheBooks,
+    reopeningMovesNoMoneyUnseen,
+    commissionChangesOnRequest,
+    upgradeChangesNoAmount,
   ],
   5: ['"Paid" means paid', paidMeansPaid, writtenOffIsNotRaised, paidOrderIsPaid],
   6: [
@@ -82,8 +97,8 @@ const laws: Readonly<Record<number, readonly [name: string, ...Check[]]>> = {
   10: ['Whole or not at all', wholeOrNotAtAll],
   // `OpenPages` checks this one, in moves of its own.
   12: ['What looks live is live'],
-  14: ['A lot leaves once', lotLeavesOnce],
-  16: ['No stranger binds you', sellerBindsNobody],
+  14: ['A lot leaves once', lotLeavesOnce, lotThatLeftStaysSold],
+  16: ['No stranger binds you', sellerBindsNobody, ownPeopleCanWork],
 }
 
 export const lawNumbers: readonly number[] = Object.keys(laws).map(Number)
@@ -128,9 +143,15 @@ export class Observer {
     const verdicts: LawVerdict[] = []
     for (const law of intersection(numbers, this.#checkedLaws)) {
       const [, ...checks] = laws[law] ?? ['']
-      for (const run of checks) for await (const verdict of run(scene)) verdicts.push({ ...verdict, law })
+      for (const run of checks)
+        for await (const verdict of run(scene)) verdicts.push({ ...this.#excuseNewRule(verdict), law })
     }
     return verdicts
+  }
+
+  #excuseNewRule(verdict: Verdict): Verdict {
+    const isExcused = this.#stage.deployment.awaitsUpgrade && newRules.includes(verdict.rule)
+    return isExcused ? exempt(verdict.rule, 'its feature is still off') : verdict
   }
 
   /** It can be repeated while background work goes on. A restore takes the books back in time, which only law 10 allows for. */
@@ -138,10 +159,10 @@ export class Observer {
     return this.#check(episode, episode.struck === 'backup' ? [10] : [10, ...without(lawNumbers, 10)])
   }
 
-  /** Only card refunds and suggested actions have to be accepted. */
+  /** Only card refunds, suggested actions and the work of the house's own people have to be accepted. */
   async judgeRefusals(episode: Episode): Promise<LawVerdict[]> {
     const refused = [...adviceSettles(this.#setScene(episode))]
-    return [...(await this.#check(episode, [2])), ...underLaw(6, refused)]
+    return [...(await this.#check(episode, [2, 16])), ...underLaw(6, refused)]
   }
 
   /** A refund that Stripe refuses during a dispute shows as a problem only once the bank has decided. */

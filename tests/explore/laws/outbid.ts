@@ -12,7 +12,7 @@ interface OutbidMessage {
 }
 
 /** Only a bidder's own device shows their standing. */
-export async function readStanding(
+export async function readBidderStanding(
   { after, cast, stage }: Scene,
   lotId: string,
   readerIds: readonly string[],
@@ -53,7 +53,7 @@ export async function* checkOutbid(
   if (status !== 'open' && !(status === 'scheduled' && showsAdvanceBids)) return
   if (hasBidAgain(scene, message)) return yield exempt(rule, 'the reader has bid on that lot again')
 
-  const standing = await readStanding(scene, lotId, readerIds)
+  const standing = await readBidderStanding(scene, lotId, readerIds)
   if (standing === undefined) yield exempt(rule, 'no device shows their standing')
   else yield check(rule, standing !== 'winning', `${readerIds[0]} leads ${lotId} again`)
 }

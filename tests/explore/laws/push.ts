@@ -6,7 +6,7 @@ import type { Json } from '../steps.ts'
 import { guests } from '../stories/cast.ts'
 import { parseDollars, type Scene } from './episode.ts'
 import { isMatchPush } from './match-notices.ts'
-import { checkOutbid, readStanding } from './outbid.ts'
+import { checkOutbid, readBidderStanding } from './outbid.ts'
 import { check, type Verdict } from './verdicts.ts'
 
 export async function readSubscriptions({ after, stage }: Scene, id: string): Promise<string[]> {
@@ -59,7 +59,7 @@ async function* checkStanding(scene: Scene, id: string, shown: ShownPush): Async
     })
   if ((kind !== 'NEW_BID' && kind !== 'REOPENED_AUCTION') || isCallReminder(shown)) return
 
-  const standing = await readStanding(scene, lotId, [id])
+  const standing = await readBidderStanding(scene, lotId, [id])
   if (standing === undefined) return
   if (kind === 'NEW_BID')
     yield check(

@@ -4,7 +4,7 @@ import { isEqual, pick, sumBy } from 'es-toolkit'
 import type { Json } from '../steps.ts'
 import type { View } from '../stories/view.ts'
 import { isCarried, isLive, listNew, listPayments, type Scene } from './episode.ts'
-import { check, type Verdict } from './verdicts.ts'
+import { check, exempt, type Verdict } from './verdicts.ts'
 
 const details = ['name', 'email', 'phone', 'postalAddress', 'mailOptOut', 'interestNotices']
 
@@ -30,6 +30,11 @@ function isAgreed({ before }: Scene, purchase: Json): boolean {
 export function* sellerBindsNobody(scene: Scene): Generator<Verdict> {
   const { acts, after, before } = scene
   if (acts.length === 0 || acts.some(({ actor }) => actor !== 'sol')) return
+  const { hasFee, startsBeforeUpgrade } = scene.cast.setUp
+  if (!hasFee && startsBeforeUpgrade) {
+    const reason = 'without a fee, a sale from before the upgrade keeps the powers of staff for 30 days'
+    return yield exempt('an independent seller raises no debt', reason)
+  }
   const deed = acts.map(({ name }) => name).join(', ')
 
   const paddles = listPaddles(after).filter((one) => !listPaddles(before).includes(one))
@@ -43,11 +48,9 @@ export function* sellerBindsNobody(scene: Scene): Generator<Verdict> {
     )
 
   const money = listNew(listMoney(before), listMoney(after))
-  yield check(
-    'an independent seller records no money',
-    money.length === 0,
-    `${deed} recorded ${money[0]?.id}`,
-  )
+  const moneyRule = 'an independent seller records no money'
+  if (hasFee) yield check(moneyRule, money.length === 0, `${deed} recorded ${money[0]?.id}`)
+  else if (money.length > 0) yield exempt(moneyRule, 'without a fee, the seller collects the money')
 
   for (const { bidCount, id, price, status } of before.lots) {
     const later = after.findLot(id)

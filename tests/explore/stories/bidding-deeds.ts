@@ -188,7 +188,7 @@ export const biddingPlays = {
     const lot = view.lots.find(({ bidCount, title }) => title.startsWith('Timed') && bidCount > 0)
     if (lot === undefined) return
     const path = `/auctions/${lot.id}`
-    await stage.act('olga', 'reopenLot', `${path}/reopen`, {})
+    await stage.act('olga', 'reopenLot', `${path}/reopen`, { override: ['cancelled'] })
     await until('the timer', async () => (await stage.deployment.read(path)).body.status !== 'open')
   },
 } satisfies Record<string, Play>

@@ -2,13 +2,14 @@
 import { once } from 'node:events'
 import { WebSocket } from 'ws'
 import type { Json } from '../steps.ts'
+import type { SetUp } from './set-ups.ts'
 
 /** Ann has a second record, `ann2`. Dee is only on the guest list, and has never signed in. */
 export const guests = ['ann', 'bob', 'cy', 'dee', 'ann2'] as const
 export type Guest = (typeof guests)[number]
 
-/** Olga and Omar are operators, Vera and Carl have jobs in sales, and Sol is an independent seller. */
-export const staff = ['olga', 'omar', 'vera', 'carl', 'sol'] as const
+/** Olga and Omar are operators, Vera and Carl have jobs in sales, and Sol is an independent seller. Only some set-ups have Lena. */
+export const staff = ['olga', 'omar', 'vera', 'carl', 'sol', 'lena'] as const
 export type Name = Guest | (typeof staff)[number]
 
 export const isGuest = (name: string): name is Guest => guests.some((guest) => guest === name)
@@ -39,8 +40,11 @@ const spellDigits = (number: number): string =>
 export class Cast {
   /** Makes names, addresses and request keys differ from those of other stories on the same server. */
   readonly serial: number
+  readonly setUp: SetUp
   /** The id of each person, sale and consignor. */
   readonly ids = new Map<string, string>([['olga', 'olga']])
+  /** By the name of each sale that has one: the id of its lots' consignor. */
+  readonly consignorIds = new Map<string, string>()
   /** A single item counts as a sale of one lot, so that every move and every law applies to it. */
   readonly sales: string[] = []
   readonly singleItems = new Set<string>()
@@ -53,8 +57,9 @@ export class Cast {
   keys: Key[] = []
   #titles = 0
 
-  constructor(serial: number) {
+  constructor(serial: number, setUp: SetUp) {
     this.serial = serial
+    this.setUp = setUp
   }
 
   /** Manages the gala without an operator's rights, and only reads pages. */
@@ -65,6 +70,11 @@ export class Cast {
   /** Texts and statements name a lot or a sale by its title, so no two are the same. Digits would read as a number of units. */
   createTitle(kind: string): string {
     return `${kind} ${spellDigits(++this.#titles)}`
+  }
+
+  /** The code by which the lots of a sale name their consignor. */
+  createConsignorCode(sale: string): string {
+    return `${sale}${this.serial}`
   }
 
   /** Each story has its own, so that its guests hear of no other story's lots. */

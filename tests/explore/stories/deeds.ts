@@ -2,6 +2,7 @@
 
 import { until } from '../../support/until.ts'
 import type { Json } from '../steps.ts'
+import { consignorPlays, reopeningPlays } from './afterthought-deeds.ts'
 import { biddingPlays } from './bidding-deeds.ts'
 import { bookPlays } from './book-deeds.ts'
 import { interestPlays } from './interest-deeds.ts'
@@ -9,6 +10,7 @@ import { moneyPlays } from './money-deeds.ts'
 import type { Deed } from './moves.ts'
 import { offerPlays } from './offer-deeds.ts'
 import { orderPlays } from './order-deeds.ts'
+import { staffPlays } from './staff-deeds.ts'
 import type { Play } from './stage.ts'
 import { phonePlays } from './texting.ts'
 
@@ -19,11 +21,14 @@ const answerToCodeRequest = /^\d{6,8}$|not confirmed for signing in|no está con
 export const plays: Readonly<Record<Deed, Play>> = {
   ...biddingPlays,
   ...bookPlays,
+  ...consignorPlays,
   ...interestPlays,
   ...moneyPlays,
   ...offerPlays,
   ...orderPlays,
   ...phonePlays,
+  ...reopeningPlays,
+  ...staffPlays,
 
   /** The observer opens them. */
   openMailedLinks: async (stage) => stage.note(undefined, 'openMailedLinks', '(every mailbox)'),

@@ -8,6 +8,7 @@ import type { Operation } from '../../../protocol/operations/operation.ts'
 import type { Mishap } from '../pages/network.ts'
 import type { Json } from '../steps.ts'
 import type { Guest, Name } from './cast.ts'
+import type { SetUp } from './set-ups.ts'
 
 export const registry: Readonly<Record<string, Operation | undefined>> = operations
 
@@ -62,6 +63,19 @@ export const deeds = {
   payCashier: 'invoices',
   remind: 'documents',
   thank: 'documents',
+  takeLotHome: 'reopenings',
+  refundLot: 'reopenings',
+  undoClose: 'reopenings',
+  reopenResult: 'reopenings',
+  closeAgain: 'reopenings',
+  changeRate: 'consignor-terms',
+  changeCode: 'consignor-terms',
+  reuseCode: 'consignor-terms',
+  sellConsignedLot: 'consignor-terms',
+  correctEarliestPrice: 'consignor-terms',
+  welcomeGuest: 'jobs',
+  sellInRoom: 'jobs',
+  invoiceGuest: 'jobs',
   markNextStep: 'orders',
   markParcel: 'orders',
   sendAgain: 'orders',
@@ -77,8 +91,12 @@ export const deeds = {
   refuseDelivery: 'orders',
   resumeDelivery: 'orders',
 } as const
-/** An opened invitation signs its reader in, so `openMailedLinks` is never drawn, and only ends a story. Only a written story uses `reopenUntilTimer`. */
-export type Deed = keyof typeof deeds | 'openMailedLinks' | 'reopenUntilTimer'
+
+/**
+ * The last four are never drawn as moves. An opened invitation signs its reader in, so `openMailedLinks` only ends a story.
+ * Only a written story uses `reopenUntilTimer`. A story's set-up decides when `upgrade` and `leaveStaff` happen.
+ */
+export type Deed = keyof typeof deeds | 'openMailedLinks' | 'reopenUntilTimer' | 'upgrade' | 'leaveStaff'
 
 export interface Fault {
   readonly kind: 'exception' | 'kill' | 'backup'
@@ -118,6 +136,8 @@ export interface Move {
   readonly fault?: Fault
   /** The story's live sale shows advance bids. A move carries this, so that a replay has the same sale. */
   readonly showsAdvanceBids?: boolean
+  /** The choices in which the story differs from `usualSetUp`. A move carries these for the same reason. */
+  readonly setUp?: Partial<SetUp>
   /** Takes the place of an operation or a deed. */
   readonly page?: PageMove
 }

@@ -18,6 +18,8 @@ import { isPractice, View } from './view.ts'
 export interface Act {
   /** The operation. */
   readonly name: string
+  /** The permission that the operation declares. A deed that takes no request has none. */
+  readonly permission?: string | undefined
   readonly actor: Name | undefined
   readonly device: Key | undefined
   readonly path: string
@@ -36,12 +38,18 @@ export interface Refusal extends Omit<Act, 'response'> {
 /** Plays a move that is not a single operation. */
 export type Play = (stage: Stage, move: Move, view: View) => Promise<void>
 
+export interface StoryMail extends ReceivedMail {
+  /** The message says that it is about an independent seller's sale. */
+  readonly isOfIndependentSeller?: true
+}
+
 const salesMax = 6
 
 /** The house replaces the subject of an independent seller's mail, and moves it into the first paragraph. The laws know mail by that subject. */
-function restoreSubject(mail: ReceivedMail): ReceivedMail {
+function restoreSubject(mail: ReceivedMail): StoryMail {
   const [paragraph, subject] = /^This message is about a sale by .*\nTopic: (.*)\n\n/m.exec(mail.text) ?? []
-  return paragraph && subject ? { ...mail, subject, text: mail.text.replace(paragraph, '') } : mail
+  if (!paragraph || !subject) return mail
+  return { ...mail, subject, text: mail.text.replace(paragraph, ''), isOfIndependentSeller: true }
 }
 
 export class Stage {
@@ -91,7 +99,15 @@ export class Stage {
   async act(actor: Name | undefined, name: string, path: string, body: Json, preview?: Json): Promise<Json> {
     const device = actor && this.cast.listDevices(actor).at(-1)
     const reply = await this.send(actor, registry[name]?.method ?? 'POST', path, body)
-    const sent = { name, actor, device, path, body: { ...body }, preview }
+    const sent = {
+      name,
+      permission: registry[name]?.permission,
+      actor,
+      device,
+      path,
+      body: { ...body },
+      preview,
+    }
     if (reply.status >= 400) {
       this.refusals.push({ ...sent, status: reply.status, code: `${reply.body.code}: ${reply.body.detail}` })
       return undefined

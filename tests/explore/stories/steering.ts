@@ -94,11 +94,25 @@ const themes = {
   offers: ['offers', 'offers', 'resale', 'invoices', 'bidding', 'buyers'],
   phones: ['phones', 'phones', 'phones', 'sign-in', 'door', 'merges', 'links', 'bid-corrections', 'bidding'],
   interests: ['interests', 'interests', 'interests', 'sales', 'auctions', 'merges', 'buyers', 'copies'],
+  reopenings: ['reopenings', 'reopenings', 'reopenings', 'reopenings', 'resale', 'invoices'],
+  terms: ['consignor-terms', 'consignor-terms', 'consignor-terms', 'consignor-terms', 'consignors', 'copies'],
+  jobs: ['jobs', 'jobs', 'jobs', 'door', 'invoices', 'cards'],
 } as const
-type Theme = keyof typeof themes
+export type Theme = keyof typeof themes
+export const themeNames = Object.keys(themes) as Theme[]
 
 /** These need paddles, a guest list or a catalogue. Every other theme is sometimes played on the single item. */
-const themesOfSales: readonly Theme[] = ['couples', 'access', 'practice', 'gala', 'consignors', 'phones']
+const themesOfSales: readonly Theme[] = [
+  'couples',
+  'access',
+  'practice',
+  'gala',
+  'consignors',
+  'phones',
+  'reopenings',
+  'terms',
+  'jobs',
+]
 
 /** With the after-sale services on, stories take only these, and give a part of their moves to the orders. */
 const themesOfOrders: readonly Theme[] = [
@@ -110,7 +124,14 @@ const themesOfOrders: readonly Theme[] = [
   'gala',
   'dashboard',
   'outcomes',
+  'reopenings',
 ]
+
+/** Successive stories take the themes in turn. */
+export function findTheme(seed: number, number: number, orderMode: OrderMode | undefined): Theme {
+  const names = orderMode === undefined ? themeNames : themesOfOrders
+  return names[(orderMode === undefined ? number : seed + number) % names.length] as Theme
+}
 
 export class Steering {
   readonly #orderMode: OrderMode | undefined
@@ -130,24 +151,27 @@ export class Steering {
   constructor(
     seed: number,
     number: number,
+    theme: Theme,
     cast: Cast,
     coverage: Coverage,
     orderMode: OrderMode | undefined,
   ) {
     const random = new Random(seed, number)
-    const names = orderMode === undefined ? (Object.keys(themes) as Theme[]) : themesOfOrders
     this.#orderMode = orderMode
     this.#random = random
     this.#cast = cast
     this.#coverage = coverage
-    this.#theme = names[(orderMode === undefined ? number : seed + number) % names.length] as Theme
+    this.#theme = theme
     this.#colleague = random.pick(['omar', 'vera', 'vera', 'carl'])
-    const isListed = ['access', 'practice', 'phones'].includes(this.#theme) && random.chance(0.5)
+    const isListed = ['access', 'practice', 'phones', 'jobs'].includes(this.#theme) && random.chance(0.5)
     this.#guest = isListed ? 'dee' : random.pick(['ann', 'ann', 'bob'])
     this.#other = random.pick(this.#guest === 'ann' ? ['ann2', 'bob', 'cy'] : ['ann'])
-    const mayBeLive = !isListed && this.#theme !== 'accounts'
-    const ordinary = mayBeLive && random.chance(0.3) ? 'spring' : 'gala'
-    const sale = this.#guest === 'ann' && random.chance(0.15) ? 'market' : ordinary
+    // "Undo the close" reopens only timed lots, and only a live sale has work for a clerk.
+    const mayBeLive = !isListed && theme !== 'accounts' && theme !== 'reopenings'
+    const ordinary = mayBeLive && random.chance(theme === 'jobs' ? 0.8 : 0.3) ? 'spring' : 'gala'
+    // The independent seller's sale has no consignor and no staff.
+    const mayBeIndependent = this.#guest === 'ann' && theme !== 'terms' && theme !== 'jobs'
+    const sale = mayBeIndependent && random.chance(0.15) ? 'market' : ordinary
     this.#sale = !themesOfSales.includes(this.#theme) && random.chance(0.3) ? 'single' : sale
   }
 
@@ -165,7 +189,7 @@ export class Steering {
     const buyers = [
       [this.#guest, this.#sale, theme === 'access' ? 0.2 : 1],
       [this.#guest, this.#sale, theme === 'access' ? 0 : 0.4],
-      [this.#other, this.#sale, theme === 'couples' || theme === 'gala' ? 1 : 0.2],
+      [this.#other, this.#sale, ['couples', 'gala', 'reopenings'].includes(theme) ? 1 : 0.2],
       [this.#guest, 'spring', theme === 'accounts' ? 1 : 0.1],
       [this.#guest, 'single', theme === 'accounts' || theme === 'couples' ? 0.4 : 0.1],
     ] as const
@@ -208,6 +232,10 @@ export class Steering {
       yield { ...this.#drawMove(random.pick(['retagLot', 'retitleLot'])), staff: 'olga', sale: this.#sale }
     }
     if (theme === 'consignors') yield { ...this.#drawMove('sendStatement'), staff: 'olga', sale: this.#sale }
+    // A sale has few lots, so chance alone would seldom sell two of them under different terms.
+    if (theme === 'terms' && random.chance(0.6))
+      for (const name of ['changeRate', 'sellConsignedLot'])
+        yield { ...this.#drawMove(name), sale: this.#sale }
     if (theme === 'practice') yield { ...this.#drawMove('rehearse'), staff: 'olga', sale: this.#sale }
   }
 
@@ -215,6 +243,8 @@ export class Steering {
     const random = this.#random
     // A single item is sold only once, so the stories about bidding leave it open.
     if (sale === 'single') return [['lots', 'outcomes'].includes(this.#theme) ? 'bidOnSocket' : 'win']
+    // Dee has no device to bid with.
+    if (this.#theme === 'jobs' && this.#guest === 'dee') return ['sellToPaddle']
     if (random.chance(0.25)) return ['importResults', { premiumBasisPoints: 500 }]
     if (random.chance(this.#theme === 'gala' ? 0.7 : 0.1)) return ['sellToPaddle']
     return [random.chance(0.1) && sale !== 'spring' ? 'winByTimer' : 'win']
@@ -254,6 +284,9 @@ export class Steering {
       thank: theme === 'gala' && invoices.some(({ writtenOff }) => writtenOff > 0),
       checkIn: theme === 'gala' && !hasArrived,
       undoCheckIn: hasArrived,
+      correctPrice: theme === 'reopenings',
+      undoClose: theme === 'reopenings',
+      sellToPaddle: theme === 'jobs',
       win: !totals?.sold && !['access', 'practice'].includes(this.#theme),
     }
     return Object.entries(chores).flatMap(([name, isDue]) => (isDue ? name : []))

@@ -17,6 +17,7 @@ import { Cast } from './cast.ts'
 import { plays } from './deeds.ts'
 import { type Deed, type Fault, featureByMove, type Move, type PageMove } from './moves.ts'
 import { type Scenery, setScene } from './opening.ts'
+import { formatSetUp } from './set-ups.ts'
 import { type Act, type Refusal, Stage } from './stage.ts'
 import { agreeToTexts } from './texting.ts'
 import { isPractice, View } from './view.ts'
@@ -116,13 +117,14 @@ export class Story {
     this.pages = stage.browser && new OpenPages(stage, stage.browser)
     this.#stage = stage
     this.#view = view
+    this.#lines.push(`(set-up: ${formatSetUp(setting.setUp)})`)
     this.#observer = new Observer(stage, setting.checkedLaws)
   }
 
   static async begin(setting: Setting): Promise<Story> {
     const { browser, deployment, serial } = setting
     deployment.services.providers.answers.clear()
-    const stage = new Stage(deployment, new Cast(serial), browser)
+    const stage = new Stage(deployment, new Cast(serial, setting.setUp), browser)
     await setScene(stage, setting)
     await deployment.drain()
     await agreeToTexts(stage)

@@ -1,6 +1,6 @@
 /** What an operator reads about one story at one moment. It holds responses as they came, and computes no price. */
 
-import { isEqual, pick, uniq } from 'es-toolkit'
+import { isEqual, pick, uniq, without } from 'es-toolkit'
 import type { Deployment } from '../deployment.ts'
 import type { ProviderCall } from '../order-providers.ts'
 import { Finding, type Json } from '../steps.ts'
@@ -113,6 +113,8 @@ async function readAuction(deployment: Deployment, id: string): Promise<AuctionV
 export class View {
   readonly sales: readonly SaleView[]
   auctions: readonly AuctionView[] = []
+  /** The register's entries for the consignors of the story's sales, with their present codes and terms. */
+  consignors: readonly Json[] = []
   /** These four are empty unless the after-sale services are on. */
   orders: readonly Json[] = []
   parked: readonly Json[] = []
@@ -156,10 +158,19 @@ export class View {
     })
     const view = new View(sales, Object.fromEntries(await Promise.all(people)), cast)
     view.auctions = await Promise.all(cast.auctions.map((id) => readAuction(deployment, id)))
+    await view.#readConsignors(deployment, cast)
     if (deployment.orderMode !== undefined) await view.#readOrders(deployment)
     if (Object.values(view.people).some((person) => person?.interests.length > 0))
       await view.#readAnnounced(deployment, cast)
     return view
+  }
+
+  async #readConsignors(deployment: Deployment, cast: Cast): Promise<void> {
+    const stated = this.sales.flatMap(({ statements }) => statements.map(({ consignorId }) => consignorId))
+    // The register also lists the independent seller, whose fee is no commission.
+    const ids = without([...cast.consignorIds.values(), ...stated], cast.findId('sol'))
+    const { consignors } = (await deployment.read('/consignors')).body
+    this.consignors = consignors.filter(({ id }: Json) => ids.includes(id))
   }
 
   async #readAnnounced(deployment: Deployment, { singleItems }: Cast): Promise<void> {

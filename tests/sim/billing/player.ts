@@ -194,7 +194,8 @@ export class Player {
 
   async #reopen(book: ExpectedBook): Promise<void> {
     const lot = book.lots.findLast(({ buyNow, isOpen }) => !isOpen && buyNow === undefined)
-    if (lot === undefined || !(await this.#try('reopen', seller, `/auctions/${lot.id}/reopen`, {}))) return
+    const body = { override: ['discounted', 'written_off', 'cancelled', 'corrected', 'offered', 'settled'] }
+    if (lot === undefined || !(await this.#try('reopen', seller, `/auctions/${lot.id}/reopen`, body))) return
     lot.isOpen = true
     book.deals = book.deals.filter((deal) => deal.lot !== lot)
   }

@@ -100,7 +100,7 @@ export function giveBack(model: Model, lot: ModelLot, gapMs: number, isStall = f
   const leastMs = model.atMs + minMs
   if (lot.status !== 'open') return
   if (lot.falling !== undefined) {
-    if (dueOf(lot) < leastMs) holdPrice(model, lot, gapMs, minMs)
+    if (dueOf(lot) < leastMs) freezePrice(model, lot, gapMs, minMs)
   } else if (lot.closesAt < leastMs) {
     if (model.recovery.leftMs(lot, isStall) === 0) return
     model.recovery.add(lot, leastMs - Math.max(lot.closesAt + gapMs, model.atMs), isStall)
@@ -112,7 +112,7 @@ export function giveBack(model: Model, lot: ModelLot, gapMs: number, isStall = f
 }
 
 /** Takes a falling price back to what it was `gapMs` ago, and holds it for at least `holdMs`. */
-export function holdPrice(model: Model, lot: ModelLot, gapMs: number, holdMs: number): void {
+export function freezePrice(model: Model, lot: ModelLot, gapMs: number, holdMs: number): void {
   const falling = lot.falling as FallingPrice
   const { fallsAt } = falling.at(model.atMs - gapMs)
   if (fallsAt !== undefined && fallsAt < model.atMs + holdMs) {

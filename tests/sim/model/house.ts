@@ -1,5 +1,6 @@
 /** Models the deployment's settings, features and buyers. */
 
+import { isDeepStrictEqual } from 'node:util'
 import { featureNumbers } from '../../../state-cluster/machine/core/feature-numbers.ts'
 import type { Command, HouseSettings, Reply } from '../../../state-cluster/machine/index.ts'
 import { emitOperatorAct } from './events.ts'
@@ -12,7 +13,9 @@ export function configure(model: Model, command: Extract<Command, { type: 'confi
   if (!areSettingsLawful(command.settings)) return { ok: false, code: 'terms_invalid' }
   // The workload sends either no expected version or one that does not exist.
   if (command.expected !== undefined) return { ok: false, code: 'state_changed' }
+  const changes = model.namesSettings ? describeSettings(model.settings, command.settings) : {}
   model.settings = { ...command.settings }
+  model.namesSettings ||= command.features.includes(featureNumbers.named_acts)
   model.sales.recordsCharges ||= command.features.includes(featureNumbers.ledger)
   model.sales.recordsCharges ||= command.features.includes(featureNumbers.invoices)
   model.sales.blocksEverywhere ||= command.features.includes(featureNumbers.site_users)
@@ -29,22 +32,36 @@ export function configure(model: Model, command: Extract<Command, { type: 'confi
   model.hasAccounts ||= command.features.includes(featureNumbers.customer_accounts)
   model.hasWriteOffs ||= command.features.includes(featureNumbers.one_answer)
   model.hasDeposits ||= command.features.includes(featureNumbers.one_position)
+  model.hasSingleItems ||= command.features.includes(featureNumbers.named_acts)
   model.hasOffers ||= command.features.includes(featureNumbers.indexed_past)
   model.archive.limitsBids ||= command.features.includes(featureNumbers.indexed_past)
   model.archive.isPaced ||= command.features.includes(featureNumbers.paced_archive)
   model.requests.hasCorrections ||= command.features.includes(featureNumbers.catalogue)
   model.requests.hasLastingRefusals ||= command.features.includes(featureNumbers.lasting_refusals)
   model.requests.hasFinalRefusals ||= command.features.includes(featureNumbers.final_refusals)
-  emitOperatorAct(model, { act: command.type }, command.by)
+  emitOperatorAct(model, { act: command.type, ...changes }, command.by)
   return { ok: true, type: 'done' }
 }
 
-/** The office reads the history for offers, for its books, then for the open accounts, and then for their write-offs and deposits. */
+/** Names each setting that differs, and gives the values of those that are numbers. */
+function describeSettings(old: HouseSettings, next: HouseSettings): object {
+  const names = Object.keys({ ...old, ...next }).sort() as (keyof HouseSettings)[]
+  const fields = names.filter((name) => !isDeepStrictEqual(old[name], next[name]))
+  const amounts = fields.flatMap((name) => {
+    const before = old[name]
+    const after = next[name]
+    if (typeof after === 'number') return { name, after, ...(before !== undefined && { before }) }
+    return typeof before === 'number' ? { name: `${name}Removed`, before, after: 0 } : []
+  })
+  return { ...(fields.length > 0 && { fields }), ...(amounts.length > 0 && { amounts }) }
+}
+
+/** The office reads the history for offers, for its books, then for the open accounts, and then for their write-offs, deposits and single items. */
 export function countPasses(model: Model): number {
   const ofOffers = Number(model.hasOffers)
   if (!model.hasBooks) return ofOffers
   if (!model.hasAccounts) return ofOffers + 1
-  return ofOffers + 2 + Number(model.hasWriteOffs) + Number(model.hasDeposits)
+  return ofOffers + 2 + Number(model.hasWriteOffs) + Number(model.hasDeposits) + Number(model.hasSingleItems)
 }
 
 export function registerBuyer(

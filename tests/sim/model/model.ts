@@ -73,6 +73,8 @@ export abstract class Model {
   hasWriteOffs = false
   hasDeposits = false
   hasOffers = false
+  hasSingleItems = false
+  namesSettings = false
   /** A pass over the history runs at the end of the entry that switches its feature on. */
   passesBeforeEntry = 0
   outboxCount = 0

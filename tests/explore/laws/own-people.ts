@@ -1,0 +1,170 @@
+/** The other half of law 16: in the house's own sales, its people can do their jobs and its guests get their mail. */
+
+import { difference } from 'es-toolkit'
+import type { Json } from '../steps.ts'
+import { isOperator, type Name } from '../stories/cast.ts'
+import type { Refusal } from '../stories/stage.ts'
+import { listNew, type Scene } from './episode.ts'
+import { listSinceUpgrade } from './upgrade.ts'
+import { check, exempt, type Verdict } from './verdicts.ts'
+
+export const ownPeopleRules = {
+  permitted: "the house's staff have the permissions of their jobs",
+  accepted: "the house's staff are not refused their jobs",
+  signedIn: 'door staff can sign a new guest in',
+  mailed: "the house's guests get their invoices",
+  named: "no mail calls the house's sale an independent seller's",
+}
+
+const atDoor = ['paddles.admit', 'paddles.approve']
+
+/** As docs/reference/permissions.md lists them. A manager has these and more. */
+const permissionsByJob: Readonly<Record<string, readonly string[]>> = {
+  door: atDoor,
+  clerk: [
+    ...atDoor,
+    'bids.enter',
+    'catalogue.read',
+    'desk.read',
+    'lots.call',
+    'lots.manage',
+    'papers.print',
+    'pledges.enter',
+    'purchases.hold',
+  ],
+  cashier: [
+    'money.read',
+    'invoices.issue',
+    'invoices.adjust',
+    'payments.record',
+    'cards.charge',
+    'refunds.record',
+    'collection.record',
+    'pledges.enter',
+    'purchases.hold',
+  ],
+}
+
+const everyPermission = Object.values(permissionsByJob).flat()
+
+/** The sales that the house's own people have listed in the story's opening. */
+const listOwnSales = ({ cast }: Scene): string[] =>
+  ['gala', 'spring'].flatMap((name) => cast.ids.get(name) ?? [])
+
+/** What the person must be able to do in the sale, by their role or by the jobs that an operator sees for them. */
+async function listDue({ cast, stage }: Scene, name: Name, saleId: string): Promise<readonly string[]> {
+  if (isOperator(name)) return everyPermission
+  const { staff = [] } = (await stage.deployment.read(`/sales/${saleId}/staff`)).body
+  const { jobs = [] } = staff.find(({ id }: Json) => id === cast.findId(name)) ?? {}
+  return jobs.flatMap((job: string) => (job === 'manager' ? everyPermission : (permissionsByJob[job] ?? [])))
+}
+
+async function* checkPermissions(scene: Scene): AsyncGenerator<Verdict> {
+  const { acts, cast, saleId, stage } = scene
+  if (acts.length === 0 || !listOwnSales(scene).includes(saleId)) return
+
+  for (const name of ['vera', 'carl'] as const) {
+    const due = await listDue(scene, name, saleId)
+    if (due.length === 0 || cast.listDevices(name).length === 0) continue
+    const { body, status } = await stage.send(name, 'GET', `/sales/${saleId}`)
+    // Law 9 judges whether a token should have ended.
+    if (status === 401) continue
+
+    const missing = difference(due, body.permissions ?? [])
+    yield check(ownPeopleRules.permitted, missing.length === 0, `${name} lacks ${missing} in ${saleId}`)
+  }
+}
+
+/** A refusal because of who asks, and not because of what they ask for. */
+const isForbidden = ({ code }: Partial<Refusal>): boolean =>
+  /^(not_the_seller|role_missing):/.test(code ?? '')
+
+/** Some fields need a further permission, which the refusal then names. */
+function namesOtherPermission({ code = '' }: Partial<Refusal>, due: readonly string[]): boolean {
+  return difference(code.match(/\b[a-z]+\.[a-z-]+\b/g) ?? [], due).length > 0
+}
+
+async function* checkRequests(scene: Scene): AsyncGenerator<Verdict> {
+  const { acts, before, refusals } = scene
+  for (const request of [...acts, ...refusals]) {
+    const { actor, body, name, path, permission = '' } = request
+    const refusal: Partial<Refusal> = request
+    const saleId = listOwnSales(scene).find((id) => path.includes(id) || body.saleId === id)
+    if (
+      saleId === undefined ||
+      (actor !== 'vera' && actor !== 'carl' && actor !== 'omar' && actor !== 'olga')
+    )
+      continue
+
+    const due = await listDue(scene, actor, saleId)
+    const detail = `${actor} was refused ${name}: ${refusal.code}`
+    if (due.includes(permission) && !namesOtherPermission(refusal, due))
+      yield check(ownPeopleRules.accepted, !isForbidden(refusal), detail)
+
+    // A record that is in use needs more than the door's job, and a new one cannot be in use.
+    const [, , personId = ''] = decodeURIComponent(path).split('/')
+    if (name === 'createBuyerSignInLink' && due.includes('paddles.admit') && !(personId in before.people))
+      yield check(ownPeopleRules.signedIn, !isForbidden(refusal), detail)
+  }
+}
+
+/** Issuing an invoice sends it, and so does a request to send it again. */
+function listSentInvoices({ acts, after, before }: Scene): Json[] {
+  const issued = acts.some(({ name }) => name === 'issueInvoices')
+    ? listNew(before.invoices, after.invoices)
+    : []
+  const sentAgain = acts
+    .filter(({ name }) => name === 'sendInvoice')
+    .flatMap(({ path }) => after.findInvoice(decodeURIComponent(path.split('/')[2] ?? '')) ?? [])
+  return [...issued.filter(({ balance }) => balance > 0), ...sentAgain]
+}
+
+function* checkMail(scene: Scene): Generator<Verdict> {
+  const { after, before, mail } = scene
+  const ownSales = listOwnSales(scene)
+
+  for (const { bidderId, id, number, saleId } of listSentInvoices(scene)) {
+    const address = after.findAddress(bidderId, 'money')
+    if (
+      !ownSales.includes(saleId) ||
+      address === undefined ||
+      before.findAddress(bidderId, 'money') !== address
+    )
+      continue
+    const hasArrived = mail.some(
+      ({ subject, text, to }) => to === address && `${subject} ${text}`.includes(number),
+    )
+    yield check(ownPeopleRules.mailed, hasArrived, `${address} got no mail about ${id}`)
+  }
+
+  const otherSales = after.sales.map(({ id }) => id).filter((id) => !ownSales.includes(id))
+  for (const { isOfIndependentSeller, subject, text, to } of mail) {
+    const isNamed = (id: string): boolean => text.includes(id)
+    if (ownSales.some(isNamed) && !otherSales.some(isNamed))
+      yield check(ownPeopleRules.named, !isOfIndependentSeller, `${to} reads that in "${subject}"`)
+  }
+}
+
+/**
+ * A sale from before the upgrade does not record whose it is, and the server learns that a provider's user is an operator
+ * only from an act of theirs. Under a fee, only invited staff keep their powers there until then.
+ */
+function hasUnknownLister(scene: Scene): boolean {
+  const { clerks, hasFee, lister, startsBeforeUpgrade } = scene.cast.setUp
+  if (!startsBeforeUpgrade || !hasFee || lister !== 'omar' || clerks === 'invited') return false
+  if (scene.stage.deployment.awaitsUpgrade) return true
+  return !listSinceUpgrade(scene)
+    .flatMap(({ acts }) => acts)
+    .some(({ actor, permission }) => actor === 'omar' && permission !== 'token')
+}
+
+export async function* ownPeopleCanWork(scene: Scene): AsyncGenerator<Verdict> {
+  yield* checkMail(scene)
+  if (hasUnknownLister(scene))
+    return yield exempt(
+      ownPeopleRules.permitted,
+      'the operator who listed the sale has not acted since the upgrade',
+    )
+  yield* checkPermissions(scene)
+  yield* checkRequests(scene)
+}
