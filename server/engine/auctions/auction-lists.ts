@@ -20,13 +20,14 @@ import { jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { identityOf, invalid } from '../http/call-parts.ts'
 import type { Call } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
-import { AuctionSearch, listedAtOnce, type Part, type Scan } from './auction-search.ts'
-
-/**
- * Reads for one page of auctions. A search that finds little ends its page early, with a `next`, so it costs no more
- * than the largest page.
- */
-const listPartsMax = 10
+import {
+  AuctionSearch,
+  listedAtOnce,
+  listPartsMax,
+  measureDescriptions,
+  type Part,
+  type Scan,
+} from './auction-search.ts'
 
 /** Tags that the form for interests offers. */
 const offeredTagsMax = 50
@@ -35,7 +36,7 @@ const offeredTagsMax = 50
 interface Found {
   readonly auctions: readonly (readonly [AuctionView, OwnStanding?])[]
   readonly next?: string
-  /** False if the read ended early. By default, it did if it has fewer auctions than were asked for. */
+  /** False if the page ends with this read. By default, it does if it has fewer auctions than were asked for. */
   readonly isWhole?: boolean
   /**
    * The bytes of the descriptions that were searched. They count towards the page size, which limits the
@@ -110,18 +111,27 @@ async function readPage(cluster: Call['cluster'], query: AuctionsQuery): Promise
   async function scan(one: Part): Promise<Scan> {
     const { auctions, ...rest } = await readAuctions(one)
     const found = (await keepListed(cluster, auctions)).filter(fits)
-    return { ...rest, auctions, found, isWhole: auctions.length === one.limit }
+    return { ...rest, auctions, found }
   }
 
-  // The past has no end, so a search from the newest auction backwards cannot wait for all the better matches.
-  const isByRank = q !== undefined && order !== 'newest'
+  const describe = (views: readonly AuctionView[]): Found['auctions'] =>
+    views.map((view) => [item === undefined ? withoutAllocations(view) : pictured(view)])
+
+  async function readBest(whole: Part): Promise<Found> {
+    const { found, ...rest } = await search.findBest(whole, scan)
+    return { ...rest, auctions: describe(found), isWhole: false }
+  }
+
+  // A search of the past is mostly served by the archive, so it reads no further than it needs to fill the page.
+  if (q !== undefined && order !== 'newest') return await pageOf(part, readBest, part.limit)
+
   const page = await pageOf(part, async (one) => {
-    const { auctions, found, ...rest } = await (isByRank ? search.scanByRank(one, scan) : scan(one))
-    const parsed = (q ?? item) === undefined ? [] : auctions
+    const { auctions, found, ...rest } = await scan(one)
     return {
       ...rest,
-      auctions: found.map((view) => [item === undefined ? withoutAllocations(view) : pictured(view)]),
-      parsedBytes: parsed.reduce((sum, view) => sum + (view.item?.length ?? 0), 0),
+      auctions: describe(found),
+      isWhole: auctions.length === one.limit,
+      parsedBytes: (q ?? item) === undefined ? 0 : measureDescriptions(auctions),
     }
   })
   return { ...page, auctions: search.putBestFirst(page.auctions) }
@@ -185,15 +195,19 @@ function measureFit(entries: readonly object[], bytesMax: number): { count: numb
   return fit
 }
 
-/** Builds a page from several reads. If a read ends early, so does the page (ARCHIVE4, LIST1, LIST2). */
-async function pageOf(asked: Part, read: (part: Part) => Promise<Found>): Promise<AuctionsBody> {
+/** Builds a page from reads of up to `atOnce` auctions. If a read ends early, so does the page (ARCHIVE4, LIST1, LIST2). */
+async function pageOf(
+  asked: Part,
+  read: (part: Part) => Promise<Found>,
+  atOnce = listedAtOnce,
+): Promise<AuctionsBody> {
   const auctions: AuctionsBody['auctions'][number][] = []
   let bytes = 0
   let next = asked.after
   let isWhole = true
   let parts = 0
   do {
-    const limit = Math.min(listedAtOnce, asked.limit - auctions.length)
+    const limit = Math.min(atOnce, asked.limit - auctions.length)
     const from = next === undefined ? {} : { after: next }
     let part = await read({ limit, ...from })
     let entries = entriesOf(part)

@@ -1,8 +1,10 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { chunk } from 'es-toolkit'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { type Clock, systemClock } from '../../../lib/runtime/clock.ts'
 import { pictureBytesMax, uploadBytesMax } from '../../../protocol/limits.ts'
+import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { startLocalQueue, variablesOf } from '../../../tests/support/local-queue.ts'
 import { padPng, smallPng as png } from '../../../tests/support/pictures.ts'
 import { removeFolder, temporaryFolder } from '../../../tests/support/processes.ts'
@@ -240,4 +242,50 @@ describe('public answers', () => {
     expect((await acts.text()).length).toBeGreaterThan(4_096)
     expect(acts.headers.get('content-encoding')).toBeNull()
   })
+})
+
+it('PAGE8 in a long list, ranking empties no first page, and paging finds each match once', async () => {
+  const { house } = await open()
+  const token = house.operatorToken
+  const { id } = await house.call(token, 'createSale', { body: { title: 'A sale' } })
+  const special: Record<number, string> = { 3: 'Spring 1900', 5: 'Earrings', 950: 'A ring', 1150: 'Ring' }
+  const titles = Array.from({ length: 1_200 }, (_, at) => special[at + 1] ?? 'A rug')
+  const lots = titles.map((title, at) => ({
+    lot: `${at + 1}`,
+    title,
+    openingBid: 100,
+    durationMs: 3_600_000,
+  }))
+  for (const batch of chunk(lots, 100))
+    expect((await house.ask(`/sales/${id}/lots/batch`, { token, body: { lots: batch } })).status).toBe(200)
+
+  async function readPages(query: object): Promise<number[][]> {
+    const pages: number[][] = []
+    let after: string | undefined
+    do {
+      const page = await house.call(token, 'listAuctions', { query: { ...query, ...(after && { after }) } })
+      pages.push(page.auctions.map((auction) => Number(lotOfId(auction.id)?.number)))
+      after = page.next
+    } while (after !== undefined)
+    return pages
+  }
+
+  for (const order of [{}, { order: 'closing' }]) {
+    expect(await readPages({ q: 'earr', ...order })).toEqual([[5], []])
+    expect(await readPages({ q: '1900', ...order })).toEqual([[3], []])
+    expect(await readPages({ q: 'ring', ...order })).toEqual([[950, 3, 5], [1150]])
+    expect(await readPages({ q: 'ring', limit: 1, ...order })).toEqual([[950], [1150], [3], [5], []])
+    expect((await readPages({ q: '190', ...order }))[0]).toEqual([190, 3])
+  }
+
+  for (const limit of [70, 1_000]) {
+    const pages = await readPages({ q: 'r', limit })
+    expect(pages[0]).toHaveLength(limit)
+    expect(pages.flat()).toEqual(titles.map((_, at) => at + 1))
+  }
+
+  // A program may be halfway through a search when its server is upgraded.
+  const { next } = await house.call(token, 'listAuctions', { query: { limit: 4 } })
+  const rest = await house.call(token, 'listAuctions', { query: { q: 'ring', after: String(next) } })
+  expect(rest.auctions.map(({ title }) => title)).toEqual(['A ring', 'Earrings'])
 })
