@@ -11,7 +11,13 @@ import type { BlocksBody } from '../../protocol/sales/sale-answers.ts'
 import { isUserId } from '../../protocol/user-ids.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
-import { confirmMatch, describeMatch, unmatchedOption, warnOfNamesakes } from './named-person.ts'
+import {
+  chooseSubject,
+  describeMatch,
+  lookUpBuyer,
+  unmatchedOption,
+  warnOfNamesakes,
+} from './named-person.ts'
 import { table } from './table.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { bidderText, clip, momentText, plain } from './text.ts'
@@ -32,7 +38,7 @@ export function registerBlockVerbs(buyer: Command, io: Io): void {
       .command(`${verb} <person>`)
       .description(description)
       .option('--reason <text>', 'reason, recorded in the audit log')
-    withTargetOptions(blocked ? command.addOption(unmatchedOption()) : command)
+    withTargetOptions(command.addOption(unmatchedOption()))
       .addHelpText(
         'after',
         `\nExample:\n  $ martillo buyer ${verb} ada@example.org --reason "two invoices unpaid"`,
@@ -41,15 +47,9 @@ export function registerBlockVerbs(buyer: Command, io: Io): void {
         if (!isUserId(id)) throw usageFailure(`not a bidder id: ${id}`)
         const target = new Target(options, io)
         const http = target.http(await target.requireManagingToken())
-        const wanted = {
-          bidderId: id as SubjectId,
-          blocked,
-          ...(reason !== undefined && { reason }),
-          ...(asId && { asId }),
-        }
-        if (blocked && !asId) await confirmMatch(io, id, () => http.blockBidder({ ...wanted, dryRun: true }))
+        const bidderId = asId ? id : await chooseSubject(io, id, () => lookUpBuyer(http, id, blocked))
 
-        const done = await http.blockBidder(wanted)
+        const done = await http.blockBidder({ bidderId, blocked, ...(reason !== undefined && { reason }) })
         if (done.matched === undefined) await warnOfNamesakes(io, http, id)
         if (target.isJson) printJson(io, done)
         else if (blocked || done.matched)

@@ -4,7 +4,6 @@
  */
 
 import type { Command } from 'commander'
-import type { SubjectId } from '../../protocol/ids.ts'
 import { tokenTtlSecondsMax } from '../../protocol/limits.ts'
 import { type Role, roles } from '../../protocol/socket/server-frames.ts'
 import { isUserId, userIdRule } from '../../protocol/user-ids.ts'
@@ -20,7 +19,13 @@ import {
 import { registerErasureVerbs } from './erasures.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
-import { confirmMatch, describeMatch, unmatchedOption, warnOfNamesakes } from './named-person.ts'
+import {
+  chooseBuyer,
+  chooseSubject,
+  describeMatch,
+  unmatchedOption,
+  warnOfNamesakes,
+} from './named-person.ts'
 import { signInLink } from './sign-in-link.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { facts, momentText, plain } from './text.ts'
@@ -73,11 +78,11 @@ export function registerBuyerVerbs(program: Command, io: Io): void {
   withTargetOptions(
     buyer.command('export <person>').description('print everything that is stored about a buyer, as JSON'),
   )
-    .addHelpText('after', '\nExample:\n  $ martillo buyer export ada@example.org > ada.json')
+    .addHelpText('after', '\nExample:\n  $ martillo buyer export abcdefghijklmnopqrst > ada.json')
     .action(async (typed: string, options: TargetOptions) => {
       const target = new Target(options, io)
       const http = target.http(await target.requireManagingToken())
-      printJson(io, await buyerDataOf(http, typed))
+      printJson(io, await buyerDataOf(http, await chooseBuyer(io, http, typed)))
     })
 
   registerErasureVerbs(buyer, io)
@@ -129,16 +134,18 @@ async function revokeTokens(target: Target, options: RevokeOptions, io: Io): Pro
   if (subject !== undefined && !isUserId(subject))
     throw usageFailure(`not a subject: ${subject} (use ${userIdRule})`)
   const token = await target.requireManagingToken()
-  const wanted = {
-    ...(subject === undefined ? {} : { subject: subject as SubjectId }),
-    ...(outside === undefined ? {} : { outsideSubject: outside }),
-    ...(options.asId && { asId: true }),
-  }
   const http = target.http(token)
-  if (subject !== undefined && !options.asId)
-    await confirmMatch(io, subject, () => http.revokeTokens({ ...wanted, dryRun: true }))
+  async function tryOut(typed: string) {
+    const trial = await http.revokeTokens({ subject: typed, dryRun: true })
+    return { id: trial.subject, matched: trial.matched }
+  }
+  const id =
+    subject === undefined || options.asId ? subject : await chooseSubject(io, subject, () => tryOut(subject))
 
-  const revoked = await http.revokeTokens(wanted)
+  const revoked = await http.revokeTokens({
+    ...(id !== undefined && { subject: id }),
+    ...(outside !== undefined && { outsideSubject: outside }),
+  })
   if (subject !== undefined && revoked.matched === undefined) await warnOfNamesakes(io, http, subject)
   if (target.isJson) return printJson(io, revoked)
 

@@ -6,9 +6,10 @@ import type { ErasuresBody } from '../../protocol/office/personal-data.ts'
 import { decodeUserId, isUserId } from '../../protocol/user-ids.ts'
 import { apiOf } from '../core/api/index.ts'
 import { erasePerson } from '../core/http/erase-person.ts'
+import type { HouseHttp } from '../core/index.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
-import { findProfile } from './named-person.ts'
+import { chooseBuyer, findProfile, lookUpBuyer } from './named-person.ts'
 import { table } from './table.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { bidderText, momentText, plain } from './text.ts'
@@ -35,24 +36,38 @@ export function registerErasureVerbs(buyer: Command, io: Io): void {
       .description("erase a removed buyer's remaining details, once the purchases are settled"),
   )
     .addHelpText('after', '\nExample:\n  $ martillo buyer finish-erasure abcdefghijklmnopqrst')
-    .action(async (id: string, options: TargetOptions) => {
-      if (!isUserId(id)) throw usageFailure(`not a buyer id: ${id}`)
-      const target = new Target(options, io)
-      await target.http(await target.requireManagingToken()).finishErasure(id as SubjectId)
-      if (target.isJson) printJson(io, { id, finished: true })
-      else printLine(io, `no details of ${id} are kept for unpaid purchases`)
+    .action((typed: string, options: TargetOptions) => finishErasure(new Target(options, io), typed, io))
+}
+
+const matchesNobody = (typed: string): CliFailure =>
+  new CliFailure(exitCodes.refused, `${plain(typed)} matches nobody`, { code: 'not_found' })
+
+async function finishErasure(target: Target, typed: string, io: Io): Promise<void> {
+  if (!isUserId(typed)) throw usageFailure(`not a buyer id: ${typed}`)
+  const http = target.http(await target.requireManagingToken())
+  const id = await chooseBuyer(io, http, typed)
+
+  // An exact id may be finished twice. An address must lead to a waiting erasure, because a new record may have it too.
+  const isWaiting = (await readErasures(http)).some((one) => decodeUserId(one.id) === id)
+  if (!isWaiting && id !== typed)
+    throw new CliFailure(exitCodes.refused, `no erasure of ${plain(id)} waits: see martillo buyer erasures`, {
+      code: 'not_found',
     })
+  if (!isWaiting && (await lookUpBuyer(http, id)).matched === undefined) throw matchesNobody(typed)
+
+  await http.finishErasure(id as SubjectId)
+  if (target.isJson) printJson(io, { id, finished: true })
+  else printLine(io, `no details of ${id} are kept for unpaid purchases`)
 }
 
 async function removeBuyer(target: Target, typed: string, io: Io): Promise<void> {
   if (!isUserId(typed)) throw usageFailure(`not a buyer id: ${typed}`)
   const http = target.http(await target.requireManagingToken())
-  const profile = await findProfile(http, typed, { erasure: 'true' })
-  const id = profile === undefined ? typed : decodeUserId(profile.id)
+  const id = await chooseBuyer(io, http, typed)
+  const profile = await findProfile(http, id, { erasure: 'true' })
 
   const hasMatched = await erasePerson(http, id)
-  if (profile === undefined && !hasMatched)
-    throw new CliFailure(exitCodes.refused, `${plain(typed)} matches nobody`, { code: 'not_found' })
+  if (profile === undefined && !hasMatched) throw matchesNobody(typed)
   if (target.isJson) return printJson(io, { id, removed: true, ...profile?.erasure })
 
   printLine(io, `removed ${profile && id !== typed ? bidderText({ bidderId: id, name: profile.name }) : id}`)
@@ -66,8 +81,7 @@ async function removeBuyer(target: Target, typed: string, io: Io): Promise<void>
     printLine(io, 'the name and contact details stay until nothing is unpaid: see martillo buyer erasures')
 }
 
-async function listErasures(target: Target, io: Io): Promise<void> {
-  const http = target.http(await target.requireManagingToken())
+async function readErasures(http: HouseHttp): Promise<ErasuresBody['erasures']> {
   const erasures: ErasuresBody['erasures'][number][] = []
   let after: SubjectId | undefined
   do {
@@ -75,6 +89,11 @@ async function listErasures(target: Target, io: Io): Promise<void> {
     erasures.push(...page.erasures)
     after = page.next
   } while (after !== undefined)
+  return erasures
+}
+
+async function listErasures(target: Target, io: Io): Promise<void> {
+  const erasures = await readErasures(target.http(await target.requireManagingToken()))
   if (target.isJson) for (const one of erasures) printJson(io, one)
   else if (erasures.length === 0) printLine(io, 'no erasure waits for a payment')
   else {

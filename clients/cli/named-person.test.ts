@@ -16,6 +16,15 @@ const run = (argv: string[], answer?: string) =>
     answer === undefined ? undefined : async () => answer,
   ).ended
 
+const commands = [
+  ['buyer', 'block'],
+  ['buyer', 'unblock'],
+  ['buyer', 'remove'],
+  ['buyer', 'finish-erasure'],
+  ['buyer', 'export'],
+  ['revoke', '--subject'],
+]
+
 const listBlocked = async () =>
   (await house.call(house.operatorToken, 'listBlocked')).blocked.map((one) => one.bidderId)
 
@@ -29,29 +38,25 @@ test('NAMED5 the commands say whom an address matched, and what an erasure leave
   await house.ask(`/sales/${sale.id}/invoice-lines`, { token: operator, body: line })
   await house.ask(`/sales/${sale.id}/invoices`, { token: operator, body: {} })
 
-  expect((await run(['buyer', 'block', email])).stdout).toBe(`blocked Ada (${id}) in all sales\n`)
-  expect((await run(['revoke', '--subject', email])).stdout).toBe(`revoked the tokens of Ada (${id})\n`)
-  expect(JSON.parse((await run(['buyer', 'export', email])).stdout)).toMatchObject({ id, name: 'Ada' })
+  expect((await run(['buyer', 'block', email], 'y')).stdout).toBe(`blocked Ada (${id}) in all sales\n`)
+  expect((await run(['revoke', '--subject', email], 'y')).stdout).toBe(`revoked the tokens of Ada (${id})\n`)
+  expect(JSON.parse((await run(['buyer', 'export', email], 'y')).stdout)).toMatchObject({ id, name: 'Ada' })
 
-  const [removed, invoices, unpaid] = (await run(['buyer', 'remove', email])).stdout.split('\n')
+  const [removed, invoices, unpaid] = (await run(['buyer', 'remove', email], 'y')).stdout.split('\n')
   expect(removed).toBe(`removed Ada (${id})`)
   expect(invoices).toMatch(/keep the name and postal address until 20\d\d-/)
   expect(unpaid).toContain('until nothing is unpaid')
 
-  expect(await run(['buyer', 'finish-erasure', email])).toMatchObject({ code: 0 })
+  expect(await run(['buyer', 'finish-erasure', email], 'y')).toMatchObject({ code: 0 })
+  expect(await run(['buyer', 'finish-erasure', id])).toMatchObject({ code: 0 })
   expect((await house.call(operator, 'listErasures')).erasures).toEqual([])
 })
 
 test('NAMED5 an address that matches nobody is blocked only on request, and is never erased', async () => {
-  for (const argv of [
-    ['buyer', 'block'],
-    ['buyer', 'unblock'],
-    ['buyer', 'remove'],
-    ['buyer', 'export'],
-    ['revoke', '--subject'],
-  ])
+  for (const argv of commands)
     expect(await run([...argv, 'no@example.org']), argv.join(' ')).toMatchObject({ code: 1, stdout: '' })
-  expect(await run(['buyer', 'remove', 'mistyped'])).toMatchObject({ code: 1, stdout: '' })
+  for (const verb of ['remove', 'finish-erasure'])
+    expect(await run(['buyer', verb, 'mistyped'])).toMatchObject({ code: 1, stdout: '' })
   expect(await run(['buyer', 'block', 'no@example.org'], 'n')).toMatchObject({ code: 1 })
   expect(await listBlocked()).not.toContain('no@example.org')
 
@@ -62,6 +67,29 @@ test('NAMED5 an address that matches nobody is blocked only on request, and is n
   expect(await listBlocked()).toEqual(
     expect.arrayContaining(['asked@example.org', 'told@example.org', 'plain']),
   )
+})
+
+test('NAMED5 a script never acts on somebody who only has the text as an address', async () => {
+  const email = 'cy@example.org'
+  const { id, token } = await house.call(undefined, 'registerBuyer', { body: { name: 'Cy', email } })
+
+  for (const argv of commands)
+    expect(await run([...argv, email]), argv.join(' ')).toMatchObject({
+      code: 1,
+      stdout: '',
+      stderr: expect.stringContaining(`give the id ${id}`),
+    })
+  expect(await run(['buyer', 'remove', email], 'n')).toMatchObject({ code: 1 })
+  expect(await house.call(token, 'showBuyer', { id })).toMatchObject({ name: 'Cy' })
+  expect(await listBlocked()).not.toContain(id)
+})
+
+test('NAMED5 a script needs no option for an id on record that looks like an address', async () => {
+  const id = 'di@example.org'
+  await house.call(await house.tokenFor(id, 'bidder'), 'registerBuyer', { body: { name: 'Di' } })
+
+  for (const argv of commands.filter(([, verb]) => verb !== 'export'))
+    expect(await run([...argv, id]), argv.join(' ')).toMatchObject({ code: 0 })
 })
 
 test('NAMED5 --as-id blocks the id, and not the person who has it as an address', async () => {

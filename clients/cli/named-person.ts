@@ -57,19 +57,54 @@ export async function warnOfNamesakes(io: Io, http: HouseHttp, typed: string): P
     )
 }
 
-/** Throws unless the text is a plain id, matches somebody, or the operator wants to go on. `tryOut` sends a dry run. */
-export async function confirmMatch(
-  io: Io,
-  typed: string,
-  tryOut: () => Promise<{ readonly matched?: MatchedPerson }>,
-): Promise<void> {
-  if (readDescription(typed) === undefined || (await tryOut()).matched !== undefined) return
+/** What a dry run reports: the id that the act needs, and its person. */
+interface Trial {
+  readonly id: string | undefined
+  readonly matched: MatchedPerson | undefined
+}
 
-  const answer = await io.prompt?.(`${plain(typed)} matches nobody. Take it as the id of a token? [y/N] `)
+/** Throws unless the operator agrees. A script cannot, so it never acts on a guess. */
+async function confirm(io: Io, finding: string, question: string, advice: string): Promise<void> {
+  const answer = await io.prompt?.(`${finding}. ${question} [y/N] `)
   if (!/^y(es)?$/i.test(answer?.trim() ?? ''))
-    throw new CliFailure(
-      exitCodes.refused,
-      `${plain(typed)} matches nobody, so nothing was done. If it is the id of a token, add --as-id`,
-      { code: 'not_found' },
-    )
+    throw new CliFailure(exitCodes.refused, `${finding}. Nothing was done. ${advice}`, { code: 'not_found' })
+}
+
+/** Resolves with the id that the dry run found. If that is not the text itself, the operator must agree to the person. */
+async function confirmPerson(io: Io, typed: string, { id = typed, matched }: Trial): Promise<string> {
+  const foundId = decodeUserId(id)
+  if (matched === undefined || foundId === typed) return typed
+
+  const finding = `${plain(typed)} is not an id on record, but matches ${describeMatch(typed, matched)}`
+  await confirm(io, finding, 'Is this the person?', `If this is the person, give the id ${plain(foundId)}`)
+  return foundId
+}
+
+/** Resolves with the id to revoke or block. A token needs no record, so the operator may insist on a text that matches nobody. */
+export async function chooseSubject(io: Io, typed: string, tryOut: () => Promise<Trial>): Promise<string> {
+  if (readDescription(typed) === undefined) return typed
+  const trial = await tryOut()
+  if (trial.matched !== undefined) return confirmPerson(io, typed, trial)
+
+  const advice = 'If it is the id of a token, add --as-id'
+  await confirm(io, `${plain(typed)} matches nobody`, 'Take it as the id of a token?', advice)
+  return typed
+}
+
+/** Looks a buyer up with the dry run of a block, which also finds somebody who was erased or has no record. */
+export async function lookUpBuyer(http: HouseHttp, typed: string, blocked = true): Promise<Trial> {
+  const { bidderId, matched } = await http.blockBidder({ bidderId: typed, blocked, dryRun: true })
+  return { id: bidderId, matched }
+}
+
+/** Resolves with the id of the buyer, or else with the text. The act itself then decides. */
+export async function chooseBuyer(io: Io, http: HouseHttp, typed: string): Promise<string> {
+  if (readDescription(typed) === undefined) return typed
+  try {
+    return await confirmPerson(io, typed, await lookUpBuyer(http, typed))
+  } catch (error) {
+    // A buyer may act on their own id, but may not search.
+    if (error instanceof ProblemError && error.problem.status === 403) return typed
+    throw error
+  }
 }

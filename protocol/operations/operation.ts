@@ -47,18 +47,21 @@ export type ResourceKind =
   /** The same, but a refusal is a 404. */
   | 'person-billing'
 
-/** The person on whom staff act. The dispatcher accepts an e-mail address, a phone number or a full name in place of their id. */
+/** The person on whom staff act. An act takes only their exact id, because a site's ids may look like anything. */
 export interface PersonTarget {
   /** A parameter of the path, or else a field of the body. */
   readonly field: string
-  readonly among: 'buyers' | 'erased' | 'blocks' | 'staff' | 'sale-staff' | 'everybody'
+  readonly among: 'buyers' | 'blocks' | 'staff' | 'sale-staff' | 'everybody'
   /**
    * What happens if nobody matches:
    * - `refuse`: the response is `not_found`.
-   * - `ignore`: the same, except that an id succeeds without an audit event, so that a site can remove a user who never came.
+   * - `ignore`: the same for an address, a number or a name. Any other id succeeds without an audit event, so that a site
+   *   can remove a user who never came.
    * - `proceed`: the handler gets the text as an id, because a token needs no record.
    */
   readonly ifUnmatched: 'refuse' | 'ignore' | 'proceed'
+  /** A dry run also accepts an e-mail address, a phone number or a full name, and reports the id for the act. */
+  readonly dryRunSearches?: true
 }
 
 /** A link's token has only the role `bidder`, so every operation that such a token can reach declares its scope. */
@@ -234,7 +237,7 @@ export function problemsOf({
       // A token from a clerk's link gets `role_missing` outside its sale.
       ...(allow === undefined ? [] : (['token_missing', 'role_missing', ofRole] as const)),
       ...(permission in salePermissions && resource !== 'none' ? (['not_the_seller'] as const) : []),
-      ...(target === undefined ? [] : (['several_match'] as const)),
+      ...(target?.dryRunSearches ? (['several_match'] as const) : []),
       ...(body === undefined ? [] : withBody),
       // This code is used when the amount is the body's only error.
       ...(body !== undefined && 'amount' in httpBodies[body].shape ? (['amount_invalid'] as const) : []),

@@ -170,7 +170,6 @@ export const pageOperations = {
     permission: 'people.read',
     allowsOwn: true,
     link: 'account',
-    target: { field: 'id', among: 'buyers', ifUnmatched: 'proceed' },
     audit: 'none',
     query: 'buyer',
     status: 200,

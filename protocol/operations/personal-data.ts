@@ -38,7 +38,7 @@ export const personalDataOperations = {
     allow: ['operator'],
     resource: 'person',
     permission: 'people.manage',
-    target: { field: 'id', among: 'erased', ifUnmatched: 'ignore' },
+    target: { field: 'id', among: 'buyers', ifUnmatched: 'ignore' },
     audit: byDispatcher(outsideSales, ofOwner),
     status: 204,
     refusals: decided,

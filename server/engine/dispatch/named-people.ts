@@ -1,5 +1,5 @@
 /**
- * Finds the people whom a request names: it matches what staff have typed, and replaces the ids of merged records.
+ * Finds the people whom a request names: it looks up the person of an act, and replaces the ids of merged records.
  * HTTP requests, live reads and topics all pass here, so no handler has to.
  *
  * Source: docs/internals/spec.md PERSON4, NAMED1 to NAMED3.
@@ -31,7 +31,9 @@ interface Request {
 }
 
 export const nobodyMatches = (): HttpAnswer =>
-  problemAnswer('not_found', { detail: 'nobody has this id, e-mail address, phone number or name' })
+  problemAnswer('not_found', {
+    detail: 'nobody has this id, and an e-mail address, a phone number or a name cannot replace one',
+  })
 
 function askForId(people: readonly MatchedPerson[]): HttpAnswer {
   const listed = people
@@ -77,7 +79,7 @@ export class NamedPeople {
    */
   async matchTarget(call: Call, body: unknown, resource: unknown): Promise<Request | HttpAnswer | undefined> {
     if (this.#target === undefined) return undefined
-    const { among, field, ifUnmatched } = this.#target
+    const { among, dryRunSearches, field, ifUnmatched } = this.#target
     const isInPath = field in call.params
     const typedId = (isInPath ? call.params[field] : (body as Fields)[field]) as SubjectId | undefined
     const lookup = this.#lookups?.[among](call, body, resource)
@@ -85,15 +87,16 @@ export class NamedPeople {
 
     // An id may look like an address, and anybody can register with any address. So the id comes first.
     const exact = isId(typedId) ? await lookup.findById(typedId) : undefined
-    if (exact !== undefined) return { call: { ...call, target: { typedId, matched: exact } }, body }
+    if (exact !== undefined) return { call: { ...call, target: { matched: exact } }, body }
 
-    // Without `asId`, registering twice with a token's id as the address would shield that token.
-    const description = Object(body).asId === true ? undefined : readDescription(decodeUserId(typedId))
-    const people = description === undefined ? [] : await lookup.search(description)
+    // The id of a site's user without a record may be somebody else's address or name. So an act never searches.
+    const description = readDescription(decodeUserId(typedId))
+    const maySearch = dryRunSearches && Object(body).dryRun === true
+    const people = maySearch && description !== undefined ? await lookup.search(description) : []
     if (people.length > 1) return askForId(people)
 
     const [matched] = people
-    const searched: Call = { ...call, target: { typedId, matched } }
+    const searched: Call = { ...call, target: { matched } }
     if (matched === undefined) {
       const mayProceed = ifUnmatched === 'proceed' || (ifUnmatched === 'ignore' && description === undefined)
       return mayProceed ? { call: searched, body } : nobodyMatches()

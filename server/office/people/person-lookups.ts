@@ -96,9 +96,12 @@ async function searchAllBuyers(cluster: Cluster, description: PersonDescription)
   return present.length > 0 ? present : searchErased(cluster, description)
 }
 
-function lookUpBuyers({ cluster, identity }: Call, search = searchAllBuyers): PersonLookup | undefined {
+function lookUpBuyers({ cluster, identity }: Call): PersonLookup | undefined {
   if (!may(identity, 'people.manage')) return undefined
-  return { findById: (id) => findBuyer(cluster, id), search: (description) => search(cluster, description) }
+  return {
+    findById: (id) => findBuyer(cluster, id),
+    search: (description) => searchAllBuyers(cluster, description),
+  }
 }
 
 function lookUpStaff(call: Call, sale?: SaleView): PersonLookup {
@@ -118,7 +121,6 @@ function lookUpStaff(call: Call, sale?: SaleView): PersonLookup {
 
 export const personLookups: PersonLookups = {
   buyers: (call) => lookUpBuyers(call),
-  erased: (call) => lookUpBuyers(call, searchErased),
   staff: (call) => lookUpStaff(call),
   'sale-staff': (call, _, sale) => lookUpStaff(call, sale as SaleView),
 

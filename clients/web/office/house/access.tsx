@@ -4,7 +4,7 @@ import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { BlocksBody } from '../../../../protocol/sales/sale-answers.ts'
-import { isUserId } from '../../../../protocol/user-ids.ts'
+import { decodeUserId, isUserId } from '../../../../protocol/user-ids.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { allPages } from '../../base/all-pages.ts'
 import { isFeatureOn } from '../../base/features.ts'
@@ -101,7 +101,9 @@ export function RevokePanel(): JSX.Element {
         : t`Revoke all links and tokens of ${trial?.matched ? nameMatch(trial.matched) : subject}?`
     if (!(await app.ask(question, t`Revoke`))) return undefined
 
-    const { matched, siteWebhooks } = await app.http.revokeTokens({ subject })
+    const { matched, siteWebhooks } = await app.http.revokeTokens({
+      subject: decodeUserId(trial?.subject ?? subject),
+    })
     const done = matched
       ? t`${nameMatch(matched)} is signed out everywhere.`
       : t`Nobody on record matches ${subject}. Any token with exactly this id is revoked.`
@@ -132,7 +134,10 @@ export function BlocksPanel(): JSX.Element {
     const trial = await http.blockBidder({ bidderId, dryRun: true })
     if (!trial.matched && !(await ask(warnOfNoMatch(bidderId), t`Block anyway`))) return undefined
 
-    const { matched } = await http.blockBidder({ bidderId, reason: reason.value })
+    const { matched } = await http.blockBidder({
+      bidderId: decodeUserId(trial.bidderId),
+      reason: reason.value,
+    })
     account.value = ''
     reason.value = ''
     return matched
