@@ -8,7 +8,7 @@ import type { Role } from '../socket/server-frames.ts'
 /** Permissions within one sale or standalone auction, which its staff and operators hold. */
 export const salePermissions = {
   'sale.read': 'See a draft, and who the staff are',
-  'sale.edit': 'Edit and publish the sale',
+  'sale.edit': 'Edit and publish the sale, and move or return its unsold lots',
   'sale.staff': 'Give and take away jobs',
   'sale.remove': 'Remove the sale',
   'catalogue.read': 'Read the terms and private fields of lots, without reserves',

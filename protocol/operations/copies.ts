@@ -11,7 +11,7 @@ const onSale = {
   status: 200,
   refusals: [...decided, 'sale_not_found', 'not_the_seller'],
 } as const
-const onLots = { ...onSale, permission: 'lots.edit', body: 'chooseLots', answer: lotsChangedBody } as const
+const onLots = { ...onSale, permission: 'sale.edit', body: 'chooseLots', answer: lotsChangedBody } as const
 
 export const copyOperations = {
   copySale: {

@@ -1221,7 +1221,6 @@ BlockBidderRequest = TypedDict("BlockBidderRequest", {
     "bidderId": "str",
     "blocked": "NotRequired[bool]",
     "reason": "NotRequired[str]",
-    "asId": "NotRequired[bool]",
     "dryRun": "NotRequired[bool]",
 })
 
@@ -5269,7 +5268,6 @@ RevokeTokensRequest = TypedDict("RevokeTokensRequest", {
     "outsideSubject": "NotRequired[str]",
     "issuedUntil": "NotRequired[int]",
     "reason": "NotRequired[str]",
-    "asId": "NotRequired[bool]",
     "dryRun": "NotRequired[bool]",
 })
 
