@@ -1,3 +1,4 @@
+import { memoryUsage } from 'node:process'
 import { expect, test } from 'vitest'
 import type { MailDraft } from '../../lib/mail/layout.ts'
 import { ManualClock } from '../../lib/runtime/clock.ts'
@@ -125,4 +126,12 @@ test('SHARE3 a second new date waits for each reader of the first, and a flood o
   // Each comes back, in either order, and only the latest stays.
   expect([await countHeld(2), await countHeld(1)]).toEqual([1_500, 0])
   expect([await countHeld(3), await countHeld(4), await countHeld(5)]).toEqual([1_500, 1_500, 0])
+})
+
+test('a notifier that has sent nothing keeps no memory for its counts', () => {
+  const before = memoryUsage().arrayBuffers
+  const shares = new SellerShares(new ManualClock())
+
+  expect(memoryUsage().arrayBuffers - before).toBeLessThan(100_000)
+  expect(countSent(shares, () => buildNotice('mal', {}))).toBe(3)
 })

@@ -6,6 +6,7 @@
 import { hash } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
 import type { MailDraft } from '../../lib/mail/layout.ts'
+import { limitEntries } from '../../lib/runtime/cache-limits.ts'
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { MailNotice } from '../../protocol/office/mail.ts'
 import { isCorrection, messageRules, type SellerLimit } from '../../protocol/office/mail-kinds.ts'
@@ -80,13 +81,13 @@ interface Outgoing {
 export class SellerShares {
   readonly #clock: Pick<Clock, 'monotonicMs'>
   /** When each counted message was sent, the oldest first. */
-  readonly #sent = new LRUCache<string, readonly number[]>({ max: countsKept })
+  readonly #sent = new LRUCache<string, readonly number[]>(limitEntries(countsKept))
   /** The amounts that the last message of each series of repeats stated. Other amounts begin a new series. */
-  readonly #lastAmounts = new LRUCache<string, string>({ max: countsKept })
+  readonly #lastAmounts = new LRUCache<string, string>(limitEntries(countsKept))
   /** The latest correction of each series of repeats. */
-  readonly #latest = new LRUCache<string, string>({ max: countsKept })
+  readonly #latest = new LRUCache<string, string>(limitEntries(countsKept))
   /** The corrections that have had to wait. */
-  readonly #held = new LRUCache<string, true>({ max: countsKept })
+  readonly #held = new LRUCache<string, true>(limitEntries(countsKept))
   /** When each correction that still waits was last put back, the earliest first. */
   readonly #waiting = new Map<string, number>()
 

@@ -4,6 +4,7 @@
  */
 
 import { LRUCache } from 'lru-cache'
+import { limitEntries } from '../../../lib/runtime/cache-limits.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Drill } from '../../../lib/runtime/drill.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
@@ -81,7 +82,7 @@ export class TextChannel {
   readonly #shares: SellerShares
   /** A person's queues share one history, so only one of them is served at a time. */
   readonly #busy = new Set<string>()
-  readonly #uncertain = new LRUCache<string, Uncertain>({ max: uncertainRemembered })
+  readonly #uncertain = new LRUCache<string, Uncertain>(limitEntries(uncertainRemembered))
 
   constructor(parts: ChannelParts) {
     const { clock, drill, sources, twilio = twilioApi } = parts

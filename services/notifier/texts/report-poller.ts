@@ -6,6 +6,7 @@
  */
 import { LRUCache } from 'lru-cache'
 import pLimit from 'p-limit'
+import { limitEntries } from '../../../lib/runtime/cache-limits.ts'
 import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'
 import type { TextOutcome } from '../../../lib/texts/twilio.ts'
 import type { OpenText, TextSource } from './source.ts'
@@ -29,7 +30,7 @@ export class ReportPoller {
   readonly #parts: PollerParts
   readonly #timers = new Set<CancelTimer>()
   readonly #inTurn = pLimit(concurrentChecks)
-  readonly #followed = new LRUCache<string, true>({ maxSize: followedRemembered, sizeCalculation: () => 1 })
+  readonly #followed = new LRUCache<string, true>(limitEntries(followedRemembered))
   #cancelAdoption: CancelTimer | undefined
   #isStopped = false
 
