@@ -9,6 +9,8 @@
 import { createHash } from 'node:crypto'
 import { readdir, readFile } from 'node:fs/promises'
 import { extname, join, sep } from 'node:path'
+import { gunzipSync } from 'node:zlib'
+import { once } from 'es-toolkit'
 import { acceptsCoding, type ContentCoding } from '../http/compression.ts'
 import type { HttpAnswer, HttpRequest } from '../transport/socket.ts'
 import { createVideoPolicy } from './video-policy.ts'
@@ -60,7 +62,8 @@ function createPagePolicy(ownOrigins: readonly string[]): string {
 }
 
 interface Page {
-  readonly bytes: Uint8Array
+  /** Returns the uncompressed bytes. */
+  readonly read: () => Uint8Array
   readonly copies: readonly { readonly coding: ContentCoding; readonly bytes: Uint8Array }[]
   readonly etag: string
   readonly headers: Readonly<Record<string, string>>
@@ -80,6 +83,10 @@ export type Pages = (request: HttpRequest, ownOrigins?: readonly string[]) => Ht
  * name and may be cached forever.
  */
 export async function loadPages(folder: string): Promise<Pages> {
+  return servePages(await readPages(folder))
+}
+
+async function readPages(folder: string): Promise<ReadonlyMap<string, Page>> {
   const files = new Map<string, Uint8Array>()
   let totalBytes = 0
   for (const name of await filesIn(folder)) {
@@ -102,6 +109,10 @@ export async function loadPages(folder: string): Promise<Pages> {
     pages.set(path, page)
     if (path.endsWith('/index.html')) pages.set(path.slice(0, -'index.html'.length), page)
   }
+  return pages
+}
+
+function servePages(pages: ReadonlyMap<string, Page>): Pages {
   return (request, ownOrigins = []) => {
     const page = pages.get(request.path)
     if (page !== undefined)
@@ -145,11 +156,20 @@ async function filesIn(folder: string): Promise<readonly string[]> {
   }
 }
 
+const keepBytes =
+  (bytes: Uint8Array): Page['read'] =>
+  () =>
+    bytes
+
+/** Nearly every client takes a compressed copy, so the much larger original is kept only once somebody has asked for it. */
+const unzipOnDemand = (zipped: Uint8Array): Page['read'] => once(() => gunzipSync(zipped))
+
 function pageOf(path: string, bytes: Uint8Array, copies: Page['copies']): Page {
   const extension = extname(path)
   const isHashed = path.startsWith('/assets/')
+  const zipped = copies.find(({ coding }) => coding === 'gzip')
   return {
-    bytes,
+    read: zipped === undefined ? keepBytes(bytes) : unzipOnDemand(zipped.bytes),
     copies,
     etag: computeEtag(bytes),
     headers: {
@@ -194,5 +214,5 @@ function answer(page: Page, request: HttpRequest): HttpAnswer {
     .split(',')
     .map((tag) => tag.trim().replace(/^W\//, ''))
   if (known.includes(etag)) return { status: 304, headers, body: '' }
-  return { status: 200, headers, body: (copy ?? page).bytes }
+  return { status: 200, headers, body: copy?.bytes ?? page.read() }
 }
