@@ -1,7 +1,7 @@
 /** The short form of `room`: the last minute, a restart and the close, in a new house without office pages. */
-import { mapValues, round, sortBy, sumBy } from 'es-toolkit'
+import { mapValues, pick, round, sortBy, sumBy, uniq } from 'es-toolkit'
 import { lastRelease } from '../../tests/support/releases.ts'
-import { describeCurrentBuild, prepareRelease } from '../baseline.ts'
+import { type Build, describeCurrentBuild, prepareRelease } from '../baseline.ts'
 import { type BenchOptions, median } from '../report.ts'
 import { type Ending, hasTls, playEnding, playSlowRestart, type RoomOrder, readRoomSize } from './evening.ts'
 import { judgeGenerator } from './room.ts'
@@ -12,25 +12,58 @@ function readOrder(options: BenchOptions): RoomOrder {
   return { size, build, writer: build, profile: options.profile }
 }
 
+/**
+ * The release whose room cost least. A comparison with only the last release would let each one lose a little.
+ * Replace it when a release has no ratio above 1 against it.
+ */
+const bestRelease = '0.11.0'
+
+interface Side {
+  readonly version: string
+  readonly build: Build
+  readonly endings: Ending[]
+}
+
+function chooseBaselines({ baseline }: BenchOptions): string[] {
+  if (baseline === undefined) return uniq([lastRelease().version, bestRelease])
+  return baseline === 'none' ? [] : [baseline]
+}
+
 export async function roomShort(options: BenchOptions) {
-  const { baseline = lastRelease().version, rounds = 1 } = options
+  const { rounds = 1 } = options
   const order = readOrder(options)
-  const writer = baseline === 'none' ? order.build : prepareRelease(baseline)
-  const current: Ending[] = []
-  const released: Ending[] = []
-  const sides = [{ build: order.build, endings: current }]
-  if (baseline !== 'none') sides.push({ build: writer, endings: released })
+  const current: Side = { version: 'current', build: order.build, endings: [] }
+  const baselines = chooseBaselines(options).map(
+    (version): Side => ({ version, build: prepareRelease(version), endings: [] }),
+  )
+  // Every build can open the data of the oldest.
+  const writer = (baselines.at(-1) ?? current).build
+  const compareWith = (side: Side | undefined) => compareEndings(current.endings, side?.endings ?? [])
 
-  // Waiting times need the whole machine, so the builds alternate.
-  while (current.length < rounds) {
+  // Waiting times need the whole machine, so the builds take turns, and another one begins each round.
+  const sides = [current, ...baselines]
+  for (let finished = 1; finished <= rounds; finished++) {
     for (const { build, endings } of sides) endings.push(await playEnding({ ...order, writer, build }))
-    sides.reverse()
+    sides.push(sides.shift() as Side)
 
-    const { ratios } = compareEndings(current, released)
-    if (ratios)
-      process.stderr.write(`room: ratios after round ${current.length}: ${JSON.stringify(ratios)}\n`)
+    for (const side of baselines) {
+      const ratios = JSON.stringify(compareWith(side).ratios)
+      process.stderr.write(`room: ratios to ${side.version} after round ${finished}: ${ratios}\n`)
+    }
   }
-  return { ...order.size, hasTls, baseline, rounds, ...compareEndings(current, released) }
+
+  const [first, best] = baselines
+  const missed = uniq([first, best].flatMap((side) => compareWith(side).missed))
+  return {
+    ...order.size,
+    hasTls,
+    baseline: first?.version ?? 'none',
+    rounds,
+    ...compareWith(first),
+    ...(best && { best: { version: best.version, ...pick(compareWith(best), ['before', 'ratios']) } }),
+    passed: missed.length === 0,
+    missed,
+  }
 }
 
 /** Checks that no lot closes before a room is back, when the restarted server has only a quarter of a core. */
