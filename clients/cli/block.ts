@@ -49,7 +49,12 @@ export function registerBlockVerbs(buyer: Command, io: Io): void {
         const http = target.http(await target.requireManagingToken())
         const bidderId = asId ? id : await chooseSubject(io, id, () => lookUpBuyer(http, id, blocked))
 
-        const done = await http.blockBidder({ bidderId, blocked, ...(reason !== undefined && { reason }) })
+        const done = await http.blockBidder({
+          bidderId,
+          blocked,
+          ...(reason !== undefined && { reason }),
+          ...(asId && { asId }),
+        })
         if (done.matched === undefined) await warnOfNamesakes(io, http, id)
         if (target.isJson) printJson(io, done)
         else if (blocked || done.matched)

@@ -143,6 +143,7 @@ async function revokeTokens(target: Target, options: RevokeOptions, io: Io): Pro
     subject === undefined || options.asId ? subject : await chooseSubject(io, subject, () => tryOut(subject))
 
   const revoked = await http.revokeTokens({
+    ...(options.asId && { asId: true }),
     ...(id !== undefined && { subject: id }),
     ...(outside !== undefined && { outsideSubject: outside }),
   })

@@ -63,7 +63,7 @@ import {
   siteUserId,
   tags,
 } from '../values/fields.ts'
-import { matchOnly } from '../values/named-person.ts'
+import { asId, matchOnly } from '../values/named-person.ts'
 import { isVisibleText, withoutLayout } from '../values/visible-text.ts'
 import { findIgnoredFields } from './ignored-fields.ts'
 import type { ProblemCode } from './problems.ts'
@@ -239,12 +239,11 @@ export const httpBodies = {
       .exactOptional()
       .describe('`false` unblocks the bidder'),
     reason,
+    asId,
     dryRun: z
       .boolean({ error: 'must be true or false' })
       .exactOptional()
-      .describe(
-        'Only reports whom the request matches, and what a block would leave. It also accepts an e-mail address, a phone number or a full name in place of the id',
-      ),
+      .describe('Only reports what a block would leave'),
   }),
   /** POST /auctions/:id/open, /retract-bid */
   directLot: z.object({ expect, reason }),
@@ -385,6 +384,7 @@ export const httpBodies = {
       outsideSubject: z.string({ error: 'must be text' }).exactOptional(),
       issuedUntil: integer(0, limits.timestampMsMax, 'milliseconds').exactOptional(),
       reason,
+      asId,
       dryRun: matchOnly,
     })
     .describe(

@@ -226,7 +226,7 @@ export const houseOperations = {
     allow: operator,
     resource: 'none',
     permission: 'staff.manage',
-    target: { field: 'subject', among: 'everybody', ifUnmatched: 'proceed', dryRunSearches: true },
+    target: { field: 'subject', among: 'everybody', ifUnmatched: 'proceed', searches: true },
     audit: byCommand(outsideSales, plain),
     body: 'revokeTokens',
     appliesToAllWithout: ['subject', 'outsideSubject'],

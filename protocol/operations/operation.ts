@@ -47,7 +47,7 @@ export type ResourceKind =
   /** The same, but a refusal is a 404. */
   | 'person-billing'
 
-/** The person on whom staff act. An act takes only their exact id, because a site's ids may look like anything. */
+/** The person on whom staff act. */
 export interface PersonTarget {
   /** A parameter of the path, or else a field of the body. */
   readonly field: string
@@ -60,8 +60,11 @@ export interface PersonTarget {
    * - `proceed`: the handler gets the text as an id, because a token needs no record.
    */
   readonly ifUnmatched: 'refuse' | 'ignore' | 'proceed'
-  /** A dry run also accepts an e-mail address, a phone number or a full name, and reports the id for the act. */
-  readonly dryRunSearches?: true
+  /**
+   * The act also accepts an e-mail address, a phone number or a full name. Never set it for an act that erases or discloses
+   * data, because the id of a site's user without a record can be somebody else's address.
+   */
+  readonly searches?: true
 }
 
 /** A link's token has only the role `bidder`, so every operation that such a token can reach declares its scope. */
@@ -237,7 +240,7 @@ export function problemsOf({
       // A token from a clerk's link gets `role_missing` outside its sale.
       ...(allow === undefined ? [] : (['token_missing', 'role_missing', ofRole] as const)),
       ...(permission in salePermissions && resource !== 'none' ? (['not_the_seller'] as const) : []),
-      ...(target?.dryRunSearches ? (['several_match'] as const) : []),
+      ...(target?.searches ? (['several_match'] as const) : []),
       ...(body === undefined ? [] : withBody),
       // This code is used when the amount is the body's only error.
       ...(body !== undefined && 'amount' in httpBodies[body].shape ? (['amount_invalid'] as const) : []),

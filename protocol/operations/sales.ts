@@ -358,7 +358,7 @@ export const saleOperations = {
     allow: ['operator'],
     resource: 'none',
     permission: 'people.manage',
-    target: { field: 'bidderId', among: 'blocks', ifUnmatched: 'proceed', dryRunSearches: true },
+    target: { field: 'bidderId', among: 'blocks', ifUnmatched: 'proceed', searches: true },
     audit: byCommand(outsideSales, plain),
     body: 'blockBidder',
     personFields: ['bidderId'],

@@ -176,7 +176,7 @@ export const signInOperations = {
     allow: ['seller', 'operator'],
     resource: 'sale',
     permission: 'sale.staff',
-    target: { field: 'subject', among: 'sale-staff', ifUnmatched: 'proceed', dryRunSearches: true },
+    target: { field: 'subject', among: 'sale-staff', ifUnmatched: 'proceed', searches: true },
     audit: byCommand({ set_sale_staff: 'Changed jobs' }, plain),
     body: 'setSaleStaff',
     status: 200,

@@ -1,5 +1,5 @@
 /**
- * How a dry run looks a person up, and how a response says whom it matched.
+ * What staff may type in place of a person's id, and how a response says whom it matched.
  *
  * Source: docs/internals/spec.md NAMED1.
  */
@@ -19,6 +19,9 @@ export const matchedPerson = person
 export const matchOnly = z
   .boolean({ error: 'must be true or false' })
   .exactOptional()
-  .describe(
-    'Only reports whom the request matches. It also accepts an e-mail address, a phone number or a full name in place of the id',
-  )
+  .describe('Only reports whom the request matches')
+
+export const asId = z
+  .boolean({ error: 'must be true or false' })
+  .exactOptional()
+  .describe('Takes the text as an id, even if it is also the address, number or name of other people')

@@ -15,6 +15,7 @@ const harmless: Record<string, readonly string[]> = {
     'POST /orders/batch requests.upTo',
     'POST /orders/batch withProblems',
   ],
+  'an older server takes every text as an id': ['POST /blocks asId', 'POST /tokens/revoke asId'],
   'an older server sends no names, so the audit viewer says that the upgrade is not finished': [
     'GET /ledger/{group}/audit/{id} ?acts',
     'GET /ledger/{group}/audit/{id} ?before',

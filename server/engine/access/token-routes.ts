@@ -155,17 +155,19 @@ async function revokeTokens(
       'outsideSubject must be 1 to 255 printable characters, and cannot be combined with subject',
     )
   const subject = outside ?? body.subject
-  const matched = call.target?.matched
+  const { matched, typedId } = call.target ?? {}
   const named = { ...(subject !== undefined && { subject }), ...(matched && { matched }) }
   if (body.dryRun) return jsonAnswer(200, { ...named, revoked: false } satisfies TokensRevokedBody)
 
   // The id of a merged record still names its person, whose newer tokens have the id that was kept.
-  for (const one of new Set([subject, subject && tokens.merges.resolve(subject)])) {
+  const audited = new Set([subject, subject && tokens.merges.resolve(subject)])
+  // The address that matched may also be the subject of a token that is not used yet. It stays out of the ledger.
+  for (const one of new Set([...audited, typedId ?? subject])) {
     const reply = await cluster.propose(firstGroup(cluster), {
       type: 'revoke_tokens',
       ...(one !== undefined && { subject: one }),
       ...(issuedUntil !== undefined && { untilMs: issuedUntil }),
-      by: senderOf(call, body.reason),
+      ...(audited.has(one) && { by: senderOf(call, body.reason) }),
     })
     if (!reply.ok) {
       const detail =

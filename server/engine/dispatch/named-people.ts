@@ -32,7 +32,8 @@ interface Request {
 
 export const nobodyMatches = (): HttpAnswer =>
   problemAnswer('not_found', {
-    detail: 'nobody has this id, and an e-mail address, a phone number or a name cannot replace one',
+    detail:
+      'nobody matches; an erasure or an export needs the exact id, which a dry run of POST /blocks finds',
   })
 
 function askForId(people: readonly MatchedPerson[]): HttpAnswer {
@@ -79,7 +80,7 @@ export class NamedPeople {
    */
   async matchTarget(call: Call, body: unknown, resource: unknown): Promise<Request | HttpAnswer | undefined> {
     if (this.#target === undefined) return undefined
-    const { among, dryRunSearches, field, ifUnmatched } = this.#target
+    const { among, searches, field, ifUnmatched } = this.#target
     const isInPath = field in call.params
     const typedId = (isInPath ? call.params[field] : (body as Fields)[field]) as SubjectId | undefined
     const lookup = this.#lookups?.[among](call, body, resource)
@@ -87,16 +88,15 @@ export class NamedPeople {
 
     // An id may look like an address, and anybody can register with any address. So the id comes first.
     const exact = isId(typedId) ? await lookup.findById(typedId) : undefined
-    if (exact !== undefined) return { call: { ...call, target: { matched: exact } }, body }
+    if (exact !== undefined) return { call: { ...call, target: { typedId, matched: exact } }, body }
 
-    // The id of a site's user without a record may be somebody else's address or name. So an act never searches.
-    const description = readDescription(decodeUserId(typedId))
-    const maySearch = dryRunSearches && Object(body).dryRun === true
-    const people = maySearch && description !== undefined ? await lookup.search(description) : []
+    // Without `asId`, registering twice with a token's id as the address would shield that token.
+    const description = Object(body).asId === true ? undefined : readDescription(decodeUserId(typedId))
+    const people = searches && description !== undefined ? await lookup.search(description) : []
     if (people.length > 1) return askForId(people)
 
     const [matched] = people
-    const searched: Call = { ...call, target: { matched } }
+    const searched: Call = { ...call, target: { typedId, matched } }
     if (matched === undefined) {
       const mayProceed = ifUnmatched === 'proceed' || (ifUnmatched === 'ignore' && description === undefined)
       return mayProceed ? { call: searched, body } : nobodyMatches()

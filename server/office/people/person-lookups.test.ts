@@ -24,7 +24,7 @@ async function invite(name: string, email: string) {
   return { id, token: String(body['token']) }
 }
 
-test('NAMED1 a dry run finds a member of staff by their address, and its id revokes them', async () => {
+test('NAMED1 an address revokes its member of staff, after a dry run that changes nothing', async () => {
   const carla = await invite('Carla', 'carla+till@example.org')
   const matched = { id: carla.id, name: 'Carla' }
   const subject = 'Carla+Till@example.org'
@@ -33,7 +33,7 @@ test('NAMED1 a dry run finds a member of staff by their address, and its id revo
   expect(trial).toEqual({ subject: carla.id, matched, revoked: false })
   expect(await isSignedIn(carla.token)).toBe(true)
 
-  expect(await house.call(operator, 'revokeTokens', { body: { subject: carla.id } })).toMatchObject({
+  expect(await house.call(operator, 'revokeTokens', { body: { subject } })).toMatchObject({
     matched,
     revoked: true,
   })
@@ -46,28 +46,28 @@ test.each([
   ['a phone number', 'Bea Ortiz', { phone: '+1 415 555 0199' }, '+14155550199'],
   ['a full name', 'José García', {}, 'jose garcia'],
 ])(
-  'NAMED1 %s finds its buyer in a dry run, and no act reaches them by it',
+  'NAMED1 %s blocks and unblocks its buyer, but an export or an erasure needs the id',
   async (_, name, contact, typed) => {
-    const { id, token } = await register(name, contact)
+    const { id } = await register(name, contact)
     const path = `/buyers/${encodeURIComponent(typed)}`
+    const listBlocked = async () =>
+      (await house.call(operator, 'listBlocked')).blocked.map((one) => one.bidderId)
 
-    const trial = await ask('POST', '/blocks', { bidderId: typed, dryRun: true })
-    expect(trial.body).toMatchObject({ bidderId: id, matched: { id, name } })
+    expect((await ask('POST', '/blocks', { bidderId: typed })).body).toMatchObject({ matched: { id, name } })
+    expect(await listBlocked()).toContain(id)
+    await ask('POST', '/blocks', { bidderId: typed, blocked: false })
+    expect(await listBlocked()).not.toContain(id)
 
     for (const read of [path, `${path}/export`, `${path}/data`])
       expect((await ask('GET', read)).status).toBe(404)
     for (const erasure of [path, `${path}/retained-details`])
       expect((await ask('DELETE', erasure)).status).toBe(404)
+    expect((await ask('GET', `/buyers/${id}/export`)).body).toMatchObject({ id, name })
     expect(await readLedger()).not.toContain(typed)
-
-    expect((await ask('POST', '/blocks', { bidderId: typed })).body).not.toHaveProperty('matched')
-    expect((await ask('POST', '/tokens/revoke', { subject: typed })).body).not.toHaveProperty('matched')
-    expect((await house.call(operator, 'listBlocked')).blocked.map((one) => one.bidderId)).not.toContain(id)
-    expect(await house.call(token, 'showBuyer', { id })).toMatchObject({ name })
   },
 )
 
-test('NAMED1 an erased person who still owes money is found by their address', async () => {
+test('NAMED1 an erased person who still owes money is blocked and revoked by their address', async () => {
   const email = 'ivy@example.org'
   const { id, token } = await register('Ivy Dunn', { email })
   const sale = await house.call(operator, 'createSale', { body: { title: 'Rugs' } })
@@ -83,17 +83,17 @@ test('NAMED1 an erased person who still owes money is found by their address', a
   await ask('POST', `/auctions/${auctionId}/close`, {})
   await ask('DELETE', `/buyers/${id}`)
 
-  expect((await ask('POST', '/blocks', { bidderId: email, dryRun: true })).body['matched']).toEqual({ id })
-  expect((await ask('POST', '/tokens/revoke', { subject: email, dryRun: true })).body['matched']).toEqual({
-    id,
-  })
+  expect((await ask('POST', '/blocks', { bidderId: email })).body['matched']).toEqual({ id })
+  expect(await isSignedIn(token)).toBe(true)
+  await ask('POST', '/tokens/revoke', { subject: email })
+  expect(await isSignedIn(token)).toBe(false)
 })
 
 test('NAMED1 several matches are refused, and nothing happens', async () => {
   const buyer = await register('Dora Buyer', { email: 'dora@example.org' })
   const member = await invite('Dora Staff', 'dora@example.org')
 
-  const { body, status } = await ask('POST', '/tokens/revoke', { subject: 'dora@example.org', dryRun: true })
+  const { body, status } = await ask('POST', '/tokens/revoke', { subject: 'dora@example.org' })
   expect([status, body['code']]).toEqual([409, 'several_match'])
   expect(body['detail']).toContain(`Dora Staff (${member.id}), Dora Buyer (${buyer.id})`)
   expect([await isSignedIn(buyer.token), await isSignedIn(member.token)]).toEqual([true, true])
@@ -127,15 +127,16 @@ test('NAMED1 records that share an address do not shield a seller who has it as 
   expect(await isSignedIn(token)).toBe(false)
 })
 
-test('NAMED1 an act reaches an unused token, and nobody who has its id as an address', async () => {
+test('NAMED1 `asId` reaches an unused token, and nobody who has its id as an address', async () => {
   const subject = 'una@example.org'
   const token = await house.tokenFor(subject, 'bidder')
   const other = await register('Max Reed', { email: subject })
   await register('Ned Shaw', { email: subject })
+  expect((await ask('POST', '/tokens/revoke', { subject })).body['code']).toBe('several_match')
 
-  await ask('POST', '/tokens/revoke', { subject })
+  await ask('POST', '/tokens/revoke', { subject, asId: true })
   expect([await isSignedIn(token), await isSignedIn(other.token)]).toEqual([false, true])
-  expect((await ask('POST', '/blocks', { bidderId: subject })).body).toEqual({
+  expect((await ask('POST', '/blocks', { bidderId: subject, asId: true })).body).toEqual({
     bidderId: subject,
     blocked: true,
   })
@@ -152,9 +153,7 @@ test('NAMED2 a block that matched nobody is flagged, and hides nobody from a lat
   const bidderId = 'gus@example.org'
   expect((await ask('POST', '/blocks', { bidderId })).body).toEqual({ bidderId, blocked: true })
   const { id } = await register('Gus', { email: bidderId })
-  await ask('POST', '/blocks', {
-    bidderId: (await ask('POST', '/blocks', { bidderId, dryRun: true })).body['bidderId'],
-  })
+  await ask('POST', '/blocks', { bidderId })
 
   const listFlags = async () =>
     Object.fromEntries(
@@ -179,7 +178,7 @@ test('NAMED2 removing an unknown id succeeds without an event', async () => {
   expect(await readLedger()).not.toContain(':never')
 })
 
-test('NAMED3 a dry run finds a colleague for a job, but tells an outside seller nothing about the staff', async () => {
+test('NAMED3 an address gives a job, but tells an outside seller nothing about the staff', async () => {
   const hana = await invite('Hana', 'hana@example.org')
   const outsider = await house.tokenFor('outsider', 'seller')
   async function giveJob(token: string, dryRun = false) {
@@ -192,7 +191,7 @@ test('NAMED3 a dry run finds a colleague for a job, but tells an outside seller 
   }
 
   expect(await giveJob(operator, true)).toMatchObject({ matched: { id: hana.id }, staff: [] })
-  expect(await giveJob(operator)).toMatchObject({ staff: [{ id: 'hana@example.org' }] })
+  expect(await giveJob(operator)).toMatchObject({ matched: { name: 'Hana' }, staff: [{ id: hana.id }] })
   expect(await giveJob(outsider, true)).toEqual({ staff: [], available: [] })
 
   const { id } = await register('Ivo', { email: 'ivo@example.org' })

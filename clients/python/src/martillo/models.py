@@ -1221,6 +1221,7 @@ BlockBidderRequest = TypedDict("BlockBidderRequest", {
     "bidderId": "str",
     "blocked": "NotRequired[bool]",
     "reason": "NotRequired[str]",
+    "asId": "NotRequired[bool]",
     "dryRun": "NotRequired[bool]",
 })
 
@@ -5268,6 +5269,7 @@ RevokeTokensRequest = TypedDict("RevokeTokensRequest", {
     "outsideSubject": "NotRequired[str]",
     "issuedUntil": "NotRequired[int]",
     "reason": "NotRequired[str]",
+    "asId": "NotRequired[bool]",
     "dryRun": "NotRequired[bool]",
 })
 

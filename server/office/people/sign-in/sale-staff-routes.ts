@@ -24,7 +24,8 @@ export const saleStaffHandlers = (context: StaffAccessContext) =>
     async setSaleStaff(call, { dryRun, jobs }, before) {
       const { cluster, params } = call
       const staffId = params['subject'] as SubjectId
-      if (!isId(staffId)) return invalid('the path must end with the id of a member of staff')
+      if (!isId(staffId))
+        return invalid('the path must end with the id or the e-mail address of a member of staff')
       if (dryRun) return listSaleStaff(call, before)
 
       const saleId = before.id
