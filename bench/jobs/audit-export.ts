@@ -1,6 +1,6 @@
 /** An auditor exports a sale with all its proofs (docs/guides/ledger.md). */
 import type { Job } from './job.ts'
-import { createSale, placeBids, registerBidders } from './sales.ts'
+import { createSale, issueAuditorToken, placeBids, registerBidders } from './sales.ts'
 
 const bidsPerLot = 200
 
@@ -20,7 +20,7 @@ export const auditExport: Job = {
     await placeBids(api, { count: size, lotIds, random, tokens })
     // An auditor gets all secrets only of lots that have ended.
     for (const lotId of lotIds) await api.send(`/auctions/${lotId}/close`, {})
-    const { token } = await api.send<{ token: string }>('/tokens', { subject: 'auditor', roles: ['auditor'] })
+    const token = await issueAuditorToken(api)
 
     const common = ['--token', token, '--json']
     const report = await house.runCommand('reports', 'run', 'bids', '--so-far', '--format', 'csv', ...common)

@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url'
 import { root } from '../../tests/support/processes.ts'
 import type { Job } from './job.ts'
 
-const clientUrl = pathToFileURL(join(root, 'dist/node-client.js')).href
+export const clientUrl = pathToFileURL(join(root, 'dist/node-client.js')).href
 
 /** `setup` defines `read`, which resolves with the lot. */
 const writeProgram = (setup: string): string => `
@@ -34,8 +34,7 @@ export const javascriptReads: Job = {
     const house = await startHouse()
     const title = `Vase ${random.bits()}`
     const { id } = await house.api.send('/auctions', { title, openingBid: 100, durationMs: 3_600_000 })
-    const run = (program: string) =>
-      house.runProgram(process.execPath, ['--input-type=module', '--eval', program, String(size), id, title])
+    const run = (program: string) => house.runScript(program, [String(size), id, title])
 
     const floor = await run(withFetch)
     const { cpuMs, peakBytes, serverCpuMs } = await run(withClient)

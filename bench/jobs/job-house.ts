@@ -1,12 +1,18 @@
 /** A server for one job, and the cost of the programs that the job runs against it. Needs Linux. */
-import { spawn } from 'node:child_process'
+import { execFileSync, spawn } from 'node:child_process'
+import { cpSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { listProcessTree } from '../../tests/support/process-tree.ts'
-import { builtMain, collect, type House, succeeded } from '../../tests/support/processes.ts'
+import { builtMain, collect, type House, root, succeeded } from '../../tests/support/processes.ts'
 import { Api } from '../old-house/api.ts'
 import { cpuMsOf, readExitedChildrenMs, readPeakBytes } from '../usage.ts'
 
+const python = '/usr/bin/python3'
 const sampleEveryMs = 20
+/** A server counts as idle once it uses no more than `idleCpuMsMax` in this time. */
+const idleForMs = 400
+const idleCpuMsMax = 10
 
 export interface ProgramCost {
   readonly cpuMs: number
@@ -15,6 +21,8 @@ export interface ProgramCost {
   readonly peakBytes: number
   readonly stdout: string
 }
+
+export const addServerCpu = ({ cpuMs, serverCpuMs }: ProgramCost): number => cpuMs + serverCpuMs
 
 export class JobHouse {
   readonly server: House
@@ -32,6 +40,36 @@ export class JobHouse {
     const ms = cpuMsOf(listProcessTree(this.server.process.pid as number))
     if (ms === undefined) throw new Error('this system does not report the CPU time of a process')
     return ms
+  }
+
+  /** Returns the server's CPU time for `work`, including what it goes on to do in the background. */
+  async measureServer(work: () => Promise<unknown>): Promise<number> {
+    const earlierMs = await this.waitUntilIdle()
+    await work()
+    return (await this.waitUntilIdle()) - earlierMs
+  }
+
+  /** Resolves with the CPU time that the server has used by then. */
+  async waitUntilIdle(): Promise<number> {
+    for (;;) {
+      const earlierMs = this.readServerCpuMs()
+      await sleep(idleForMs)
+      const ms = this.readServerCpuMs()
+      if (ms - earlierMs <= idleCpuMsMax) return ms
+    }
+  }
+
+  /** Runs a JavaScript module, which finds `args` in `process.argv.slice(1)`. */
+  runScript(source: string, args: readonly string[], env?: NodeJS.ProcessEnv): Promise<ProgramCost> {
+    return this.runProgram(process.execPath, ['--input-type=module', '--eval', source, '--', ...args], env)
+  }
+
+  /** Runs a Python program that can import the client, which is copied and compiled as pip would do. */
+  runPython(source: string, args: readonly string[], env?: NodeJS.ProcessEnv): Promise<ProgramCost> {
+    const packages = join(this.#folder, 'python')
+    cpSync(join(root, 'clients/python/src'), packages, { recursive: true })
+    execFileSync(python, ['-m', 'compileall', '-q', packages])
+    return this.runProgram(python, ['-c', source, ...args], { PYTHONPATH: packages, ...env })
   }
 
   /** Runs `martillo ARGS` as the operator. */

@@ -38,3 +38,8 @@ export interface Job {
   /** Prepares the inputs, which is not timed, and runs the job and its floor. Rejects if a result is wrong. */
   run(context: JobContext): Promise<JobCost>
 }
+
+/** Throws unless a job's result has the expected number of `what`. */
+export function checkCount(what: string, found: number, expected: number): void {
+  if (found !== expected) throw new Error(`expected ${expected} ${what}, but found ${found}`)
+}

@@ -10,11 +10,17 @@ import { type House, removeFolder, startHouse, temporaryFolder } from '../../tes
 import type { BenchOptions, Report } from '../report.ts'
 import { auditExport } from './audit-export.ts'
 import { backup, restore } from './backup.ts'
+import { bidCommand, javascriptBids, pythonBids } from './bidding.ts'
 import { javascriptReads } from './javascript-reads.ts'
 import type { Job, JobCost } from './job.ts'
 import { JobHouse } from './job-house.ts'
+import { pageJobs } from './pages.ts'
+import { photographs } from './photographs.ts'
 import { pythonOverTls } from './python-over-tls.ts'
+import { csvReport, pdfReport, workbookReport } from './reports.ts'
+import { cardPayment, invoicing, saleClose } from './sale-end.ts'
 import { saleImport } from './sale-import.ts'
+import { saleNotices } from './sale-notices.ts'
 import { siteWebhook } from './site-webhook.ts'
 
 const allJobs: readonly Job[] = [
@@ -25,10 +31,24 @@ const allJobs: readonly Job[] = [
   siteWebhook,
   javascriptReads,
   saleImport,
+  photographs,
+  bidCommand,
+  javascriptBids,
+  pythonBids,
+  csvReport,
+  workbookReport,
+  pdfReport,
+  saleClose,
+  invoicing,
+  cardPayment,
+  saleNotices,
+  ...pageJobs,
 ]
 
 /** The target for every job: its time at ten times the size, as a multiple of that at the usual size. */
 const growthMax = 12
+
+const ratioNames = { toFloor: 'to its floor', growth: 'in growth', memoryGrowth: 'in memory' } as const
 
 interface JobsReport extends Report {
   readonly seed: number
@@ -58,8 +78,10 @@ export async function jobs(options: BenchOptions): Promise<JobsReport> {
 
   // In a smaller run, the start of a process outweighs the work.
   const isJudged = percent >= 100
-  const passed = results.every(({ missed }) => missed.length === 0)
-  return { seed, percent, samples, results, ...(isJudged && { passed }) }
+  const missed = results.flatMap((result) =>
+    result.missed.map((name) => `${result.job}, ${ratioNames[name]}`),
+  )
+  return { seed, percent, samples, results, ...(isJudged && { passed: missed.length === 0, missed }) }
 }
 
 function chooseJobs(names: readonly string[] | undefined): readonly Job[] {

@@ -4,7 +4,6 @@ import { writeFileSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { rootCertificates } from 'node:tls'
-import { root } from '../../tests/support/processes.ts'
 import type { Job } from './job.ts'
 
 /** Both clients begin before their first connection, so each pays once for reading the root certificates. */
@@ -53,9 +52,8 @@ export const pythonOverTls: Job = {
     writeFileSync(roots, [...rootCertificates, await readFile(certificate, 'utf8')].join('\n'))
 
     const house = await startHouse({ MARTILLO_SERVER_TLS_CERT: certificate, MARTILLO_SERVER_TLS_KEY: key })
-    const args = ['-B', '-c', program, String(size), `Vase ${random.bits()}`]
-    const env = { PYTHONPATH: join(root, 'clients/python/src'), SSL_CERT_FILE: roots }
-    const { peakBytes, serverCpuMs, stdout } = await house.runProgram('/usr/bin/python3', args, env)
+    const args = [String(size), `Vase ${random.bits()}`]
+    const { peakBytes, serverCpuMs, stdout } = await house.runPython(program, args, { SSL_CERT_FILE: roots })
     const { floorMs, ms } = JSON.parse(stdout) as { readonly ms: number; readonly floorMs: number }
     return { ms, floorMs, serverCpuMs, peakBytes }
   },

@@ -40,8 +40,7 @@ export const saleImport: Job = {
       return { house, id }
     }
     const plain = await startSale()
-    const floorArgs = ['--input-type=module', '--eval', postBatches, '--', plain.id]
-    const floor = await plain.house.runProgram(process.execPath, floorArgs)
+    const floor = await plain.house.runScript(postBatches, [plain.id])
     const { house, id } = await startSale()
     const { cpuMs, peakBytes, serverCpuMs } = await house.runCommand('sale', 'import', id, 'lots.csv')
 

@@ -4,9 +4,9 @@ import type { Random } from '../../lib/runtime/random.ts'
 import type { Api } from '../old-house/api.ts'
 
 const lotsPerRequest = 100
-const bidderCount = 200
 const bidsInFlight = 64
-const step = 100
+/** The opening bid and the increment of every lot. */
+export const step = 100
 
 export interface SeededSale {
   readonly id: string
@@ -14,15 +14,24 @@ export interface SeededSale {
 }
 
 /** Resolves with the bidders' tokens. */
-export const registerBidders = (api: Api): Promise<string[]> =>
+export const registerBidders = (api: Api, count = 200): Promise<string[]> =>
   Promise.all(
-    Array.from({ length: bidderCount }, (_, at) => api.issueToken(`bidder-${at}`, 'bidder', `Bidder ${at}`)),
+    Array.from({ length: count }, (_, at) => api.issueToken(`bidder-${at}`, 'bidder', `Bidder ${at}`)),
   )
 
-/** Every bidder gets a paddle. */
-export async function createSale(api: Api, lotCount: number, tokens: readonly string[]): Promise<SeededSale> {
-  const { id } = await api.send('/sales', { title: 'Spring sale' })
-  const terms = { openingBid: step, increments: [{ from: 0, step }], durationMs: 86_400_000 }
+export const issueAuditorToken = async (api: Api): Promise<string> =>
+  (await api.send<{ token: string }>('/tokens', { subject: 'auditor', roles: ['auditor'] })).token
+
+/** Every bidder gets a paddle. `details` are further fields of the sale. */
+export async function createSale(
+  api: Api,
+  lotCount: number,
+  tokens: readonly string[],
+  details: { readonly mode?: 'live'; readonly showsAdvanceBids?: true; readonly draft?: true } = {},
+): Promise<SeededSale> {
+  const { id } = await api.send('/sales', { title: 'Spring sale', ...details })
+  const timing = details.mode === 'live' ? {} : { durationMs: 86_400_000 }
+  const terms = { openingBid: step, increments: [{ from: 0, step }], ...timing }
   const lots = Array.from({ length: lotCount }, (_, at) => ({
     lot: String(at + 1),
     title: `Lamp ${at + 1}`,
@@ -55,4 +64,12 @@ export async function placeBids(
       api.send('/bids', { auctionId, amount: (round + 1) * step, kind: 'exact' }, tokens[bidderAt]),
     )
   }
+}
+
+/** Creates a sale with one bid on each lot, and a bidder for every three lots. */
+export async function createSaleWithBids(api: Api, lotCount: number, random: Random): Promise<SeededSale> {
+  const tokens = await registerBidders(api, Math.ceil(lotCount / 3))
+  const sale = await createSale(api, lotCount, tokens)
+  await placeBids(api, { count: lotCount, lotIds: sale.lotIds, random, tokens })
+  return sale
 }

@@ -16,6 +16,7 @@ import {
   spread,
   type Write,
 } from './chapter.ts'
+import { jobs } from './jobs-chapter.ts'
 import { commit, fanout, stack } from './peer-chapters.ts'
 import { room, roomShort } from './room-chapter.ts'
 
@@ -111,4 +112,5 @@ export const chapters: Readonly<Record<string, Write>> = {
   commit,
   fanout,
   stack,
+  jobs,
 }

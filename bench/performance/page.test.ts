@@ -204,6 +204,19 @@ const figures = {
   },
   payments: { providerMs: 200, runs: [{ processes: 4, ordersPerSecond: 900 }] },
   'csv-report': { ...good, rows: 1_000, bytes: 130_000, seconds: 1, rssMegabytes: 90 },
+  jobs: {
+    samples: [100, 1_000].map((size) => ({ job: 'backup', size, unit: 'MB', ms: 13 * size })),
+    results: [
+      {
+        job: 'backup',
+        measure: 'CPU',
+        floor: 'tar',
+        toFloor: 1.04,
+        growth: 10,
+        targets: { toFloor: 1, growth: 12 },
+      },
+    ],
+  },
 }
 
 const lineOf = (bench: keyof typeof figures, more: object = {}): string =>
@@ -391,6 +404,12 @@ it.each([{ passed: false }, { wasBusy: true }])('the README gets no figure from 
   const changed = runs.map((run) => (run.bench === 'failover' ? { ...run, ...change } : run))
   expect(() => replaceHeadlines(readFileSync(readmeFile, 'utf8'), { notRun, runs: changed })).toThrow(
     'The README needs a run of failover',
+  )
+})
+
+it('a job shows its larger run, and a ratio that missed its target is bold and not rounded down to it', () => {
+  expect(buildPages(read(lineOf('jobs'))).performance).toContain(
+    '| `backup` | 1,000 MB | CPU | 13 s | Tar | **1.04** | 1 | 10 |',
   )
 })
 
