@@ -6,13 +6,17 @@
  */
 import { readSync } from 'node:fs'
 import { type FileHandle, open, rm } from 'node:fs/promises'
+import { chunk } from 'es-toolkit'
 import { sha256 } from '../../lib/runtime/signatures.ts'
 import { BundleWriter, bundleHeader, formatEntry } from '../../protocol/ledger/bundle.ts'
 import { type Entry, EntryVerifier } from '../../protocol/ledger/entry.ts'
 import { type AuditLine, type AuditPage, checkEntry, type SignedLedger } from '../core/http/audit.ts'
 
-/** Each write is a trip to the thread pool, so lines are joined up to this length. */
-const chunkLength = 64 * 1024
+/** Each write is a trip to the thread pool, so it takes this many lines. */
+const linesPerChunk = 500
+/** In UTF-8, for one unit of a string's length. */
+const bytesPerCharacterMax = 3
+const newline = 0x0a
 
 /** Where the temporary file has the line of the leaf `index`. */
 interface Place {
@@ -29,6 +33,8 @@ export class AuditExport {
   /** By group and leaf index, because an event can belong to several of the audit's ids. */
   readonly #places = new Map<number, Map<number, Place>>()
   #size = 0
+  /** Holds the lines of one write. Joining them as text would copy and encode each once more. */
+  #buffer = Buffer.alloc(0)
 
   private constructor(path: string, file: FileHandle) {
     this.#path = path
@@ -48,42 +54,49 @@ export class AuditExport {
     const places = this.#places.get(group) ?? new Map<number, Place>()
     this.#places.set(group, places)
 
-    let text = ''
+    let length = 0
     for (const entry of entries) {
       const line = formatEntry(entry)
-      const bytes = Buffer.byteLength(line)
-      places.set(entry.index, { index: entry.index, offset: this.#size, bytes })
-      this.#size += bytes
-      text += line
+      this.#reserve(length + bytesPerCharacterMax * line.length + 1)
+      const bytes = this.#buffer.write(line, length) + 1
+      places.set(entry.index, { index: entry.index, offset: this.#size + length, bytes })
+      length += bytes
+      this.#buffer[length - 1] = newline
     }
-    await this.#file.appendFile(text)
+    this.#size += length
+    await this.#file.appendFile(this.#buffer.subarray(0, length))
   }
 
-  /** Yields the bundle's text. `onProgress` gets the number of events checked so far, and may throw to stop. */
-  *readBundle({ heads, ledger }: SignedLedger, onProgress: (count: number) => void): Generator<string> {
+  /**
+   * Yields the bundle in chunks, each of which is overwritten by the next. `onProgress` gets the number of events checked so
+   * far, and may throw to stop.
+   */
+  *readBundle(
+    { heads, ledger }: SignedLedger,
+    onProgress: (count: number) => void,
+  ): Generator<string | Uint8Array> {
     const writer = new BundleWriter(sha256)
-    let text = `${bundleHeader}\n`
     let count = 0
+    yield `${bundleHeader}\n`
     for (const [group, head] of heads.entries()) {
       const places = [...(this.#places.get(group)?.values() ?? [])].sort((a, b) => a.index - b.index)
-      if (places.length > 0) text += `${writer.checkpoint(ledger.groups[group]?.checkpoint as string)}\n`
+      if (places.length > 0) yield `${writer.checkpoint(ledger.groups[group]?.checkpoint as string)}\n`
 
       const verifier = new EntryVerifier(sha256, head)
-      for (const place of places) {
-        const line = this.#read(place)
-        const checked = checkEntry(verifier, group, JSON.parse(line) as Entry)
-        if (checked.fault !== undefined) this.firstWrong ??= checked
-        writer.count(checked.entry)
-        text += `${line}\n`
-        count += 1
-        if (text.length < chunkLength) continue
-
+      for (const some of chunk(places, linesPerChunk)) {
+        let length = 0
+        for (const place of some) {
+          const checked = checkEntry(verifier, group, JSON.parse(this.#read(place, length)) as Entry)
+          if (checked.fault !== undefined) this.firstWrong ??= checked
+          writer.count(checked.entry)
+          length += place.bytes
+        }
+        count += some.length
         onProgress(count)
-        yield text
-        text = ''
+        yield this.#buffer.subarray(0, length)
       }
     }
-    yield `${text}${writer.end()}\n`
+    yield `${writer.end()}\n`
   }
 
   /** Removes the temporary file. */
@@ -92,9 +105,13 @@ export class AuditExport {
     await rm(this.#path, { force: true })
   }
 
-  /** A synchronous read of a cached page costs far less than a trip to the thread pool. */
-  #read({ bytes, offset }: Place): string {
-    const buffer = Buffer.allocUnsafe(bytes)
-    return buffer.toString('utf8', 0, readSync(this.#file.fd, buffer, 0, bytes, offset))
+  /** Copies a line into the buffer at `at`. A synchronous read of a cached page costs far less than a trip to the thread pool. */
+  #read({ bytes, offset }: Place, at: number): string {
+    this.#reserve(at + bytes)
+    return this.#buffer.toString('utf8', at, at + readSync(this.#file.fd, this.#buffer, at, bytes, offset))
+  }
+
+  #reserve(bytes: number): void {
+    if (bytes > this.#buffer.length) this.#buffer = Buffer.concat([this.#buffer], 2 * bytes)
   }
 }

@@ -278,7 +278,7 @@ function printFairness(id: string, { lines }: Audit, options: Options, io: Io): 
 }
 
 /** Writes a file atomically. Only its owner can read it, because a bundle may contain secrets. */
-async function save(file: string, parts: Iterable<string>): Promise<void> {
+async function save(file: string, parts: Iterable<string | Uint8Array>): Promise<void> {
   const temporary = `${file}.new`
   try {
     await writing(file, writeFile(temporary, parts, { mode: 0o600, flush: true }))

@@ -11,7 +11,9 @@ import { createPrivateKey, createPublicKey, hash, sign, verify } from 'node:cryp
 const seedPrefix = Buffer.from('302e020100300506032b657004220420', 'hex')
 const keyBytes = 32
 
-export const sha256 = (bytes: Uint8Array | string): Uint8Array => hash('sha256', bytes, 'buffer')
+/** The digest passes through text, because allocating a buffer of its own would cost more than the hash. */
+export const sha256 = (bytes: Uint8Array | string): Uint8Array =>
+  Buffer.from(hash('sha256', bytes, 'binary'), 'latin1')
 
 export interface Signer {
   readonly publicKey: Uint8Array

@@ -54,12 +54,15 @@ export function openEntry(sha256: Sha256, { leaf, secrets }: Pick<Entry, 'leaf' 
   const isEvent = typeof event?.type === 'string' && Number.isSafeInteger(event.atMs)
   if (!isEvent || !Number.isSafeInteger(position) || !isTexts(hashes)) invalid('the leaf is not an event')
   const withheld = new Set(hashes)
-  const disclosed = secrets.flatMap((secret) => {
+  const disclosed = secrets.map((secret): object => {
     if (!withheld.delete(base64(hashText(sha256, secret)))) invalid('a secret does not belong to this event')
-    return Object.entries(Object(Object(fromJson(secret, 'a secret'))[1]))
+    return Object(Object(fromJson(secret, 'a secret'))[1])
   })
-  if (disclosed.some(([name]) => name in event)) invalid('a secret repeats a field of its event')
-  return { position, event: { ...event, ...Object.fromEntries(disclosed) }, withheld: withheld.size }
+
+  // `in` also finds inherited names such as `__proto__`, so the assignment only adds plain fields.
+  if (disclosed.some((fields) => Object.keys(fields).some((name) => name in event)))
+    invalid('a secret repeats a field of its event')
+  return { position, event: Object.assign(event, ...disclosed), withheld: withheld.size }
 }
 
 /** Verifies entries of one tree. It is quickest when they come in the order of their indexes. */

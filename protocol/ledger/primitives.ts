@@ -7,8 +7,6 @@
 import { readJson } from '../socket/json.ts'
 
 // Node and browsers have these, but this folder is compiled without the types of either.
-declare function atob(text: string): string
-declare function btoa(text: string): string
 declare const TextEncoder: new () => {
   encode(text: string): Uint8Array
   encodeInto(text: string, bytes: Uint8Array): { readonly read: number; readonly written: number }
@@ -53,18 +51,42 @@ export function hashText(sha256: Sha256, text: string, prefix: ArrayLike<number>
   return sha256(textInput.subarray(0, prefix.length + written))
 }
 
+const digits = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/'
+/** By character code. Any other character counts as 0, like the padding. */
+const digitValues = Uint8Array.from({ length: 128 }, (_, code) =>
+  Math.max(0, digits.indexOf(String.fromCharCode(code))),
+)
+const padding = '='.charCodeAt(0)
+/** The bits of the last digit that belong to no byte are zero. */
+const canonicalBase64 = /^[A-Za-z0-9+/]*(?:[AQgw]==|[AEIMQUYcgkosw048]=)?$/
+
+/** Node's `btoa` and `atob` cost more than the hash that they spell, so three bytes become four digits here. */
 export function base64(bytes: Uint8Array): string {
   let text = ''
-  for (const byte of bytes) text += String.fromCharCode(byte)
-  return btoa(text)
+  for (let at = 0; at < bytes.length; at += 3) {
+    const bits = ((bytes[at] as number) << 16) | ((bytes[at + 1] ?? 0) << 8) | (bytes[at + 2] ?? 0)
+    text += String.fromCharCode(
+      digits.charCodeAt(bits >> 18),
+      digits.charCodeAt((bits >> 12) & 63),
+      at + 1 < bytes.length ? digits.charCodeAt((bits >> 6) & 63) : padding,
+      at + 2 < bytes.length ? digits.charCodeAt(bits & 63) : padding,
+    )
+  }
+  return text
 }
 
 /** Throws `ProofError`, which names `what`. */
 export function fromBase64(text: string, what: string): Uint8Array {
-  const binary = text.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,2}$/.test(text) ? atob(text) : undefined
-  if (binary === undefined || btoa(binary) !== text) invalid(`${what} is not base64`)
-  const bytes = new Uint8Array(binary.length)
-  for (let at = 0; at < bytes.length; at++) bytes[at] = binary.charCodeAt(at)
+  if (text.length % 4 !== 0 || !canonicalBase64.test(text)) invalid(`${what} is not base64`)
+
+  const paddingCount = Number(text.endsWith('=')) + Number(text.endsWith('=='))
+  const bytes = new Uint8Array((3 * text.length) / 4 - paddingCount)
+  let bits = 0
+  for (let at = 0, written = 0; written < bytes.length; at++) {
+    bits = (bits << 6) | (digitValues[text.charCodeAt(at)] as number)
+    // The second, third and fourth digit of a group each complete a byte.
+    if (at % 4 > 0) bytes[written++] = bits >> (6 - 2 * (at % 4))
+  }
   return bytes
 }
 
@@ -74,9 +96,17 @@ export function fromDecimal(text: string, what: string): number {
   return isNumber ? Number(text) : invalid(`${what} is not a number`)
 }
 
+function countOccurrences(text: string, character: string): number {
+  let count = 0
+  for (let at = text.indexOf(character); at !== -1; at = text.indexOf(character, at + 1)) count += 1
+  return count
+}
+
 /** Throws `ProofError`, which names `what`. */
 export function fromJson(text: string, what: string): unknown {
-  const read = readJson(text, levelsMax)
+  // A text with few brackets cannot be deep, and counting them is far quicker than following their nesting.
+  const isShallow = countOccurrences(text, '{') + countOccurrences(text, '[') <= levelsMax
+  const read = readJson(text, isShallow ? Number.POSITIVE_INFINITY : levelsMax)
   if (read.ok) return read.value
   return invalid(read.code === 'too_deep' ? `${what} is nested too deeply` : `${what} is not JSON`)
 }
@@ -94,5 +124,8 @@ export function concat(...parts: readonly ArrayLike<number>[]): Uint8Array {
   return bytes
 }
 
-export const areEqual = (a: Uint8Array, b: Uint8Array): boolean =>
-  a.length === b.length && a.every((byte, at) => byte === b[at])
+export function areEqual(a: Uint8Array, b: Uint8Array): boolean {
+  if (a.length !== b.length) return false
+  for (let at = 0; at < a.length; at++) if (a[at] !== b[at]) return false
+  return true
+}

@@ -1,3 +1,4 @@
+import { createCipheriv, hash } from 'node:crypto'
 import { expect, it } from 'vitest'
 import { sha256 } from '../../lib/runtime/signatures.ts'
 import type { ServerId } from '../../protocol/ids.ts'
@@ -68,3 +69,15 @@ it('LOWER3: the leaf of a lowered maximum shows neither its amount nor its bidde
   expect(openEntry(sha256, { leaf, secrets: [party] }).event).toEqual({ ...open, bidderId: 'ann' })
   expect(openEntry(sha256, { leaf, secrets: [party, amount] }).event).toEqual(lowered)
 })
+
+it.each([0, 7, Math.floor(2 ** 32 / 3), 2 ** 47])(
+  'LEDGER3: the salts from position %i are the AES-CTR key stream',
+  (first) => {
+    const counter = Buffer.alloc(16)
+    counter.writeBigUInt64BE(BigInt(3 * first), 8)
+    const cipher = createCipheriv('aes-256-ctr', hash('sha256', 'salts seed', 'buffer'), counter)
+    const saltsAt = saltsFrom('seed', first, 2)
+
+    expect(saltsAt(first) + saltsAt(first + 1)).toBe(cipher.update(Buffer.alloc(96)).toString('base64url'))
+  },
+)

@@ -7,22 +7,35 @@
  *
  * Source: RFC 8785; protocol/ledger/entry.ts; docs/internals/spec.md LEDGER3.
  */
-import { createCipheriv, hash } from 'node:crypto'
+import { type Cipher, createCipheriv, hash } from 'node:crypto'
+import { LRUCache } from 'lru-cache'
 import { type BidPlaced, type Leaf, type StreamEvent, splitSecrets } from '../machine/index.ts'
 
 const blocksPerPosition = 3
-const bytesPerPosition = 16 * blocksPerPosition
+const blockBytes = 16
+const bytesPerPosition = blockBytes * blocksPerPosition
 /** Length of one position's salts in base64 characters. */
 const saltsLength = 64
 /** 126 bits. */
 const saltLength = 21
 
+/** By seed. Creating a cipher costs more than all the rest of a leaf, and a proof needs the salts of only one position. */
+const ciphers = new LRUCache<string, Cipher>({
+  max: 256,
+  memoMethod: (seed) => createCipheriv('aes-256-ecb', hash('sha256', `salts ${seed}`, 'buffer'), null),
+})
+
 /** Generates the salts of `count` consecutive positions. Returns a function that looks up one position. */
 export function saltsFrom(seed: string, first: number, count: number): (position: number) => string {
-  const counter = Buffer.alloc(16)
-  counter.writeBigUInt64BE(BigInt(first * blocksPerPosition), 8)
-  const cipher = createCipheriv('aes-256-ctr', hash('sha256', `salts ${seed}`, 'buffer'), counter)
-  const all = cipher.update(Buffer.alloc(count * bytesPerPosition)).toString('base64url')
+  // The key stream of CTR mode is its counters, each encrypted alone. ECB mode does that from any position.
+  const counters = Buffer.allocUnsafe(count * bytesPerPosition).fill(0)
+  for (let block = 0; block < count * blocksPerPosition; block++) {
+    const counter = first * blocksPerPosition + block
+    counters.writeUInt32BE(Math.floor(counter / 2 ** 32), block * blockBytes + 8)
+    counters.writeUInt32BE(counter % 2 ** 32, block * blockBytes + 12)
+  }
+
+  const all = ciphers.memo(seed).update(counters).toString('base64url')
   return (position) => all.slice((position - first) * saltsLength, (position - first + 1) * saltsLength)
 }
 

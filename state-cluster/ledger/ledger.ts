@@ -7,7 +7,7 @@
  * Source: docs/guides/ledger.md; docs/internals/spec.md LEDGER1, LEDGER2.
  */
 import { hash } from 'node:crypto'
-import { consistencySpans, inclusionSpans, type Span, tileWidth } from '../../protocol/ledger/merkle.ts'
+import { consistencySpans, tileWidth } from '../../protocol/ledger/merkle.ts'
 import type { LedgerHead, LedgerReader, PlacedEvent, ProvenLeaf, StreamEvent } from '../machine/index.ts'
 import type { PendingEvents } from '../storage/checkpoint.ts'
 import type { HashListPlace } from '../storage/hash-list.ts'
@@ -90,11 +90,11 @@ export class Ledger implements LedgerReader {
     const { base, seed } = this.#options
     const index = position - base - 1
     const leaf = leafOf(event, position, saltsFrom(seed, position, 1)(position))
-    return { ...leaf, index, proof: this.#hashesOf(inclusionSpans(index, size)) }
+    return { ...leaf, index, proof: this.current().prove(index, size) }
   }
 
   consistency(oldSize: number, size: number): readonly string[] {
-    return this.#hashesOf(consistencySpans(oldSize, size))
+    return this.current().formatHashes(consistencySpans(oldSize, size))
   }
 
   tile(level: number, index: number, width: number): Uint8Array | undefined {
@@ -110,11 +110,6 @@ export class Ledger implements LedgerReader {
 
   thaw(): void {
     this.#tree.thaw()
-  }
-
-  #hashesOf(spans: readonly Span[]): readonly string[] {
-    const tree = this.current()
-    return spans.map((span) => Buffer.from(tree.hashOf(span)).toString('base64'))
   }
 }
 

@@ -46,12 +46,11 @@ it('LEDGER2: roots and proofs hold at the edges of blocks, tiles and levels, wit
       const leaf = { index: old.size - 1, hash: leaves[old.size - 1] as Buffer }
       expect(tree.hashOf({ from: 0, to: old.size })).toEqual(old.root)
       expect(
-        new ProofChecker(sha256, head).isIncluded(
-          leaf.index,
-          leaf.hash,
-          inclusionSpans(leaf.index, size).map((span) => base64(tree.hashOf(span))),
-        ),
+        new ProofChecker(sha256, head).isIncluded(leaf.index, leaf.hash, tree.prove(leaf.index, size)),
       ).toBe(true)
+      // A proof in an older tree must not take the upper hashes that were remembered for this one.
+      for (const each of [size, old.size])
+        expect(tree.prove(0, each)).toEqual(inclusionSpans(0, each).map((span) => base64(tree.hashOf(span))))
       expect(
         isConsistent(
           sha256,

@@ -99,7 +99,7 @@ export class Prover {
         entries.push({
           index: one.index,
           leaf: one.leaf,
-          secrets: shown.flatMap((name) => one[name] ?? []),
+          secrets: shown.map((name) => one[name]).filter((secret) => secret !== undefined),
           proof: one.proof,
         })
     }
