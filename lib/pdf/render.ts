@@ -12,9 +12,25 @@ import { Typesetter } from './typesetter.ts'
 /** How long to work before other events are handled. */
 const stepMs = 4
 
+/** pdfkit allocates a buffer for each operator of a page, and a piece of text has nine. This joins them into one write. */
+class JoiningDocument extends PdfDocument {
+  #operators: string[] = []
+
+  override addContent(operator: string): this {
+    this.#operators.push(operator)
+    return this
+  }
+
+  /** Call this once a page is complete. */
+  writePage(): void {
+    super.addContent(this.#operators.join('\n'))
+    this.#operators = []
+  }
+}
+
 export async function render(sheets: PdfJob['sheets'], options: PdfOptions): Promise<Pdf> {
   const fonts = await Fonts.open(options.fonts)
-  const document = new PdfDocument({
+  const document = new JoiningDocument({
     size: options.paperSize === 'letter' ? 'LETTER' : 'A4',
     margin: 0,
     autoFirstPage: false,
@@ -39,6 +55,7 @@ export async function render(sheets: PdfJob['sheets'], options: PdfOptions): Pro
         for (const mark of marks)
           yield 'picture' in mark ? drawPicture(mark) : drawMark(document, typesetter, mark)
         if (options.watermark !== undefined) drawWatermark(document, typesetter, options.watermark)
+        document.writePage()
       }
     }
   }

@@ -4,9 +4,11 @@
  * pdfkit can shape and reverse words of one right-to-left script, but not digits, punctuation or other scripts among them.
  * So lines are split into such pieces, which are then ordered by the Unicode bidirectional algorithm.
  */
+
 import createBidi, { type Bidi, type EmbeddingLevels } from 'bidi-js'
 import type { Font } from 'fontkit'
 import { LineBreaker } from 'linebreak'
+import { LRUCache } from 'lru-cache'
 import type { Face, Fonts } from './fonts.ts'
 
 export interface Style {
@@ -51,6 +53,8 @@ const undrawn = /^[\p{Cc}\p{Default_Ignorable_Code_Point}]+$/u
 export class Typesetter {
   readonly #document: PDFKit.PDFDocument
   readonly #fonts: Fonts
+  /** Headings, addresses and amounts recur on many pages. */
+  readonly #wrapped = new LRUCache<string, readonly Line[]>({ max: 2_000 })
 
   constructor(document: PDFKit.PDFDocument, fonts: Fonts) {
     this.#document = document
@@ -65,7 +69,12 @@ export class Typesetter {
       .split(/[\n\v\f\r\u0085\u2028\u2029]+/)
     return paragraphs
       .filter((paragraph) => paragraph.trim() !== '')
-      .flatMap((paragraph) => this.#wrapParagraph(paragraph, style, width))
+      .flatMap((paragraph) => {
+        const key = `${style.size} ${style.face} ${style.colour} ${width} ${paragraph}`
+        const lines = this.#wrapped.get(key) ?? this.#wrapParagraph(paragraph, style, width)
+        this.#wrapped.set(key, lines)
+        return lines
+      })
   }
 
   /** `top` is the upper edge of the line. */
