@@ -58,15 +58,19 @@ export class SaleHistory {
     const pledgePages = await readPages((after?: number) =>
       this.#cluster.read(reads.pledgeShares, { bookId, ...(after && { after }) }),
     )
-    const shares = lotPages.flatMap((page) => page.shares)
+    const shares = ([] as LotShare[]).concat(...lotPages.map((page) => page.shares))
     await this.#catchUp(shares, JSON.stringify(lotPages[0]?.links ?? []))
 
     const nowMs = this.#readNowMs()
-    const rises = [
-      ...shares.flatMap((share) => listRises(share, this.#lots.get(share.id)?.prices ?? [], nowMs)),
-      ...pledgePages.flatMap((page) => page.shares).filter(({ amount }) => amount > 0),
-    ]
-    const bidderIds = new Set(shares.flatMap(({ id }) => this.#lots.get(id)?.bidderIds ?? []))
+    // This runs after every bid, and `flatMap` over thousands of lots costs several times as much as a loop.
+    const rises: DatedAmount[] = []
+    const bidderIds = new Set<SubjectId>()
+    for (const share of shares) {
+      const history = this.#lots.get(share.id)
+      rises.push(...listRises(share, history?.prices ?? [], nowMs))
+      for (const id of history?.bidderIds ?? []) bidderIds.add(id)
+    }
+    for (const page of pledgePages) rises.push(...page.shares.filter(({ amount }) => amount > 0))
     return { trend: drawTrend(rises), bidderIds: [...bidderIds] }
   }
 

@@ -63,9 +63,12 @@ export function isValidContact({ email = '', phone = '', postalAddress = '' }: C
 
 /** Leaves out undefined and empty fields, so that equal records have equal rows. */
 export function dropEmpty<T extends object>(fields: { readonly [Name in keyof T]: T[Name] | undefined }): T {
-  return Object.fromEntries(
-    Object.entries(fields).filter(([, value]) => value !== undefined && value !== ''),
-  ) as T
+  const kept: Record<string, unknown> = {}
+  for (const name in fields) {
+    const value = fields[name]
+    if (value !== undefined && value !== '') kept[name] = value
+  }
+  return kept as T
 }
 
 /** Every replica must fold alike, so this uses no Unicode property, which could differ between versions of Node. */

@@ -22,6 +22,7 @@ import {
 import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
 import type { DomainState } from '../../../core/domain.ts'
+import type { Auction } from '../auction.ts'
 import { listedAs } from '../commands.ts'
 import { auctionViewCodec } from '../view.ts'
 import { isKnownToBid } from '../visibility.ts'
@@ -156,7 +157,17 @@ export function paddleView(sales: Sales, paddle: Paddle): PaddleView {
   const linkedWith = party.filter((one) => one.person === one && one !== person).map((one) => one.bidderId)
   const status = sales.blockOf(bidderId) === undefined ? main.status : 'blocked'
   const limit = limitOf(paddle)
-  const lots = [...new Set(party.flatMap(({ claims }) => [...claims.keys()]))]
+
+  // A search by name reads every paddle of a sale, so this makes as few lists as it can.
+  const lots = new Set<Auction>()
+  for (const { claims } of party) for (const lot of claims.keys()) lots.add(lot)
+  const openLots: AuctionId[] = []
+  const publicLots: AuctionId[] = []
+  for (const lot of lots) {
+    openLots.push(lot.id)
+    if (party.some((one) => hasKnownBid(lot, one))) publicLots.push(lot.id)
+  }
+
   return {
     bidderId,
     paddle: number,
@@ -165,19 +176,21 @@ export function paddleView(sales: Sales, paddle: Paddle): PaddleView {
     exposure: exposureOf(paddle),
     won,
     ...(paddle.sale.terms.deposit !== undefined && { deposit: paddle.deposit }),
-    openLots: lots.map(({ id }) => id).sort(),
+    openLots: openLots.sort(),
     publicExposure: publicExposureOf(paddle),
     ...(main.isTaxExempt && { isTaxExempt: true }),
     ...(paddle.accepted && { accepted: paddle.accepted }),
-    publicLots: lots
-      .filter((lot) => party.flatMap((one) => lot.bidderOf(one.bidderId) ?? []).some(isKnownToBid))
-      .map(({ id }) => id)
-      .sort(),
+    publicLots: publicLots.sort(),
     disclosure: disclosureOf(paddle),
     ...(main !== person && { linkedTo: main.bidderId }),
     ...(linkedWith.length > 0 && { linkedWith }),
     ...(party.length > 1 && { partnerIds: party.filter((one) => one !== paddle).map((one) => one.bidderId) }),
   }
+}
+
+function hasKnownBid(lot: Auction, { bidderId }: Paddle): boolean {
+  const bidder = lot.bidderOf(bidderId)
+  return bidder !== undefined && isKnownToBid(bidder)
 }
 
 export const depositPageCodec = message('page of deposits', {
