@@ -108,6 +108,31 @@ asyncio.run(House("http://${host}").post("/write", {}))`
   expect(ports.size).toBe(2)
 })
 
+test.runIf(here)('CLIENT14 Python follows the redirect of a read, but sends a write only once', async () => {
+  const writes: unknown[] = []
+  const server = createServer(({ method, url }, response) => {
+    if (method === 'POST') writes.push(url)
+    if (url === '/old') response.writeHead(307, { location: '/new' })
+    response.end(JSON.stringify({ url }))
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void server.close())
+
+  const program = `
+import asyncio
+from martillo import ClientError, House
+house = House("http://127.0.0.1:${(server.address() as AddressInfo).port}")
+print(asyncio.run(house.get("/old")))
+try:
+    asyncio.run(house.post("/old", {}))
+except ClientError as error:
+    print(error.code)`
+  const env = { PYTHONPATH: join(root, 'clients/python/src') }
+  const { stdout } = await promisify(execFile)(python, ['-c', program], { env })
+  expect(stdout).toBe("{'url': '/new'}\nunexpected_answer\n")
+  expect(writes).toEqual(['/old'])
+})
+
 test.runIf(here)('CLIENT14 Python takes no connection that a router may have forgotten', async () => {
   const server = createServer(({ socket }, response) => response.end(String(socket.remotePort)))
   server.keepAliveTimeout = 0

@@ -45,22 +45,13 @@ def send(request: Request, timeout_s: float, *, is_repeatable: bool) -> Response
     A server may close an idle connection just as a request leaves on it. So a request that cannot be sent again only
     takes a connection that was opened within the same second, which no server closes yet.
     """
-    method = request.get_method()
     origin = (request.type, request.host)
     if not 0 <= time.time() - _kept_since_s < KEPT_S_MAX:
         _forget_connections()
 
     try:
         pool = _find_kept_pool(*origin) if is_repeatable else _find_recent_pool(*origin, int(time.monotonic()))
-        response = pool.urlopen(
-            method,
-            request.full_url,
-            body=request.data,
-            headers=dict(request.header_items()),
-            timeout=timeout_s,
-            retries=_ONLY_REDIRECTS,
-            redirect=method == "GET",
-        )
+        response = pool.open(request, timeout_s)
     except urllib3.exceptions.HTTPError as error:
         # The other connections have probably broken too, and a retry must not take one of them.
         _forget_connections()
@@ -68,7 +59,31 @@ def send(request: Request, timeout_s: float, *, is_repeatable: bool) -> Response
     return Response(response.status, response.data, response.headers)
 
 
-def _create_pool(scheme: str, host: str) -> urllib3.PoolManager:
+class _Pool:
+    """The connections to one server."""
+
+    def __init__(self, scheme: str, host: str) -> None:
+        self._manager = _create_manager(scheme, host)
+        is_proxied = isinstance(self._manager, urllib3.ProxyManager)
+        self._direct = None if is_proxied else self._manager.connection_from_url(f"{scheme}://{host}")
+
+    def open(self, request: Request, timeout_s: float) -> Any:
+        """The manager parses the address and looks up its connections each time, so only proxies and redirects use it."""
+        method = request.get_method()
+        options: dict[str, Any] = {
+            "body": request.data,
+            "headers": dict(request.header_items()),
+            "timeout": timeout_s,
+            "retries": _ONLY_REDIRECTS,
+        }
+        if self._direct is not None:
+            response = self._direct.urlopen(method, request.selector, redirect=False, assert_same_host=False, **options)
+            if method != "GET" or not response.get_redirect_location():
+                return response
+        return self._manager.urlopen(method, request.full_url, redirect=method == "GET", **options)
+
+
+def _create_manager(scheme: str, host: str) -> urllib3.PoolManager:
     options: dict[str, Any] = {"maxsize": KEPT_CONNECTIONS_MAX}
     if scheme == "https":
         options["ssl_context"] = _load_certificates(ssl.get_default_verify_paths())
@@ -86,13 +101,13 @@ def _create_pool(scheme: str, host: str) -> urllib3.PoolManager:
 
 
 @lru_cache(SERVERS_MAX)
-def _find_kept_pool(scheme: str, host: str) -> urllib3.PoolManager:
-    return _create_pool(scheme, host)
+def _find_kept_pool(scheme: str, host: str) -> _Pool:
+    return _Pool(scheme, host)
 
 
 @lru_cache(1)
-def _find_recent_pool(scheme: str, host: str, _second: int) -> urllib3.PoolManager:
-    return _create_pool(scheme, host)
+def _find_recent_pool(scheme: str, host: str, _second: int) -> _Pool:
+    return _Pool(scheme, host)
 
 
 @cache
