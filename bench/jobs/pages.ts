@@ -52,7 +52,7 @@ async function measureVisits(
     [...tokens, token],
     page.mode && { mode: page.mode, showsAdvanceBids: true },
   )
-  await placeBids(api, { count: lotCount, lotIds: sale.lotIds, random, tokens })
+  await placeBids(api, { count: lotCount, kind: 'max', lotIds: sale.lotIds, random, tokens })
   const scene = { house, api, sale, token }
   await page.prepare?.(scene)
   await house.waitUntilIdle()

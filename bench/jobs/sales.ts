@@ -43,15 +43,19 @@ export async function createSale(
   return { id, lotIds: lots.map(({ lot }) => `${id}:${lot}`) }
 }
 
+interface Bidding {
+  readonly count: number
+  /** A lot that has not been called takes only a maximum. */
+  readonly kind?: 'exact' | 'max'
+  readonly lotIds: readonly string[]
+  readonly random: Random
+  readonly tokens: readonly string[]
+}
+
 /** Each bid outbids another bidder. The lots take turns in a random order, so their events are mixed as in a timed sale. */
 export async function placeBids(
   api: Api,
-  {
-    count,
-    lotIds,
-    random,
-    tokens,
-  }: { count: number; lotIds: readonly string[]; random: Random; tokens: readonly string[] },
+  { count, kind = 'exact', lotIds, random, tokens }: Bidding,
 ): Promise<void> {
   const lots = lotIds.map((auctionId) => ({ auctionId, bidderAt: 0, place: 0 }))
   for (let round = 0; round * lots.length < count; round++) {
@@ -61,7 +65,7 @@ export async function placeBids(
     }
     const turns = lots.toSorted((a, b) => a.place - b.place).slice(0, count - round * lots.length)
     await pLimit(bidsInFlight).map(turns, ({ auctionId, bidderAt }) =>
-      api.send('/bids', { auctionId, amount: (round + 1) * step, kind: 'exact' }, tokens[bidderAt]),
+      api.send('/bids', { auctionId, amount: (round + 1) * step, kind }, tokens[bidderAt]),
     )
   }
 }
