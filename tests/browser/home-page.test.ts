@@ -1,4 +1,5 @@
 /** The home page and the list of lots, from an empty site to one with a live sale. */
+import { chunk, range } from 'es-toolkit'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { HouseHttp } from '../../clients/core/index.ts'
 import type { SaleId } from '../../protocol/ids.ts'
@@ -68,6 +69,27 @@ describe.runIf(hasChromium())('the home page', () => {
     await expect.poll(() => page.locator('.lot-card-title').allTextContents()).toEqual(['A library globe'])
     await withdraw(live)
     await page.close()
+  })
+
+  test('HOME4 a search of a long list shows its first matches without reading to the end', async () => {
+    const terms = { title: 'Carpets', closesAt: Date.now() + hourMs }
+    const { id } = await operator.send<{ id: SaleId }>('POST', '/sales', terms)
+    const lots = range(1, 1_201).map((number) => ({
+      lot: String(number),
+      title: number % 100 === 0 ? 'A kilim' : 'A rug',
+      openingBid: 100,
+    }))
+    for (const batch of chunk(lots, 100))
+      await operator.send('POST', `/sales/${id}/lots/batch`, { lots: batch })
+
+    const page = await open('#/?q=kilim')
+    await page.getByRole('button', { name: 'Show more' }).click()
+    await expect.poll(() => page.locator('.lot-card-title').count()).toBe(12)
+    await page.close()
+    await withdraw(id)
+    await expect
+      .poll(async () => (await operator.auctions({ q: 'kilim', status: 'open' })).auctions)
+      .toEqual([])
   })
 
   test('HOME1 the large card follows the auctioneer, keeps the last result, and says when it is stale', async () => {

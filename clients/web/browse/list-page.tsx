@@ -64,13 +64,9 @@ async function readAuctions(http: HouseHttp, filter: ListFilter, stepCount: numb
       for (const auction of page.auctions) auctions.set(auction.id, auction)
       if (page.next === undefined) break
 
-      // A search scans a limited number of auctions per page, so a short or empty page may be followed by better matches.
+      // A search scans a limited number of auctions per page, so an empty page may not be the last.
       emptyPages = page.auctions.length > 0 ? 0 : emptyPages + 1
-      const isStep =
-        query.order === 'newest'
-          ? emptyPages % requestsPerStep === 0
-          : page.auctions.length >= (filter.q === undefined ? 1 : pageSize)
-      if (isStep) steps += 1
+      if (emptyPages === 0 || (query.order === 'newest' && emptyPages % requestsPerStep === 0)) steps += 1
       if (steps === stepCount) {
         hasMore = true
         break

@@ -3,7 +3,7 @@
  *
  * A page cannot read a long list whole. So each rank has its own place in the list and reads a limited stretch from there,
  * and worse matches fill the room that better ones leave. The cursor holds all the places, as in `PLACE~PLACE~PLACE`, so
- * paging repeats no match and skips none. Source: docs/internals/spec.md PAGE8.
+ * paging repeats no match and skips none, while the list does not change. Source: docs/internals/spec.md PAGE8.
  */
 import {
   matchRanks,
