@@ -17,7 +17,8 @@ const formatRatio = (ratio: number, target: number): string =>
   ratio > target ? `**${ratio}**` : formatMeasured(ratio)
 
 export const jobs: Write = defineChapter(
-  z.object({ samples: z.array(sample), results: z.array(result).min(1) }),
+  // In a smaller run, the start of a process outweighs the work.
+  z.object({ percent: z.literal(100), samples: z.array(sample), results: z.array(result).min(1) }),
   ({ results, samples }) => ({
     title: "Users' jobs",
     text: `Each job ran once at its [usual size](../internals/checks.md#users-jobs), and once at ten times that, which the table shows. Its floor is a plainer way to do the same work, or similar work.

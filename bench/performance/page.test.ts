@@ -205,6 +205,7 @@ const figures = {
   payments: { providerMs: 200, runs: [{ processes: 4, ordersPerSecond: 900 }] },
   'csv-report': { ...good, rows: 1_000, bytes: 130_000, seconds: 1, rssMegabytes: 90 },
   jobs: {
+    percent: 100,
     samples: [100, 1_000].map((size) => ({ job: 'backup', size, unit: 'MB', ms: 13 * size })),
     results: [
       {
