@@ -5,21 +5,22 @@
  *
  * Source: docs/internals/spec.md PEER7.
  */
-import { Packr } from 'msgpackr'
+import { Unpackr } from 'msgpackr'
+import { packPlain } from '../runtime/pack-plain.ts'
 import { type Codec, CodecError } from './codec.ts'
 import { TransportError } from './errors.ts'
 
-const packr = new Packr({ useRecords: false, moreTypes: false, int64AsType: 'number' })
+const unpackr = new Unpackr({ useRecords: false, moreTypes: false, int64AsType: 'number' })
 
 /** The returned bytes are never overwritten, so they may be kept. */
 export function packTuple(values: readonly unknown[]): Uint8Array {
-  return packr.pack(values)
+  return packPlain(values)
 }
 
 export function unpackTuple(bytes: Uint8Array): readonly unknown[] {
   let value: unknown
   try {
-    value = packr.unpack(bytes)
+    value = unpackr.unpack(bytes)
   } catch (cause) {
     throw new TransportError('malformed', 'not MessagePack', { cause })
   }
@@ -29,7 +30,7 @@ export function unpackTuple(bytes: Uint8Array): readonly unknown[] {
 
 /** Encodes a value with its codec. */
 export function packed<T>(codec: Codec<T>, value: T): Uint8Array {
-  return packr.pack(codec.encode(value))
+  return packPlain(codec.encode(value))
 }
 
 /** Decodes received bytes with a codec. Throws `malformed`. */
