@@ -5,22 +5,21 @@
  *
  * Source: docs/internals/spec.md PEER7.
  */
-import { Unpackr } from 'msgpackr'
-import { packPlain } from '../runtime/pack-plain.ts'
+import { Packr } from 'msgpackr'
 import { type Codec, CodecError } from './codec.ts'
 import { TransportError } from './errors.ts'
 
-const unpackr = new Unpackr({ useRecords: false, moreTypes: false, int64AsType: 'number' })
+const packr = new Packr({ useRecords: false, moreTypes: false, int64AsType: 'number' })
 
 /** The returned bytes are never overwritten, so they may be kept. */
 export function packTuple(values: readonly unknown[]): Uint8Array {
-  return packPlain(values)
+  return packr.pack(values)
 }
 
 export function unpackTuple(bytes: Uint8Array): readonly unknown[] {
   let value: unknown
   try {
-    value = unpackr.unpack(bytes)
+    value = packr.unpack(bytes)
   } catch (cause) {
     throw new TransportError('malformed', 'not MessagePack', { cause })
   }
@@ -30,7 +29,7 @@ export function unpackTuple(bytes: Uint8Array): readonly unknown[] {
 
 /** Encodes a value with its codec. */
 export function packed<T>(codec: Codec<T>, value: T): Uint8Array {
-  return packPlain(codec.encode(value))
+  return packr.pack(codec.encode(value))
 }
 
 /** Decodes received bytes with a codec. Throws `malformed`. */
