@@ -7,6 +7,8 @@
 import { readJson } from '../socket/json.ts'
 
 // Node and browsers have these, but this folder is compiled without the types of either.
+declare function atob(text: string): string
+declare function btoa(text: string): string
 declare const TextEncoder: new () => {
   encode(text: string): Uint8Array
   encodeInto(text: string, bytes: Uint8Array): { readonly read: number; readonly written: number }
@@ -51,42 +53,22 @@ export function hashText(sha256: Sha256, text: string, prefix: ArrayLike<number>
   return sha256(textInput.subarray(0, prefix.length + written))
 }
 
-const digits = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/'
-/** By character code. Any other character counts as 0, like the padding. */
-const digitValues = Uint8Array.from({ length: 128 }, (_, code) =>
-  Math.max(0, digits.indexOf(String.fromCharCode(code))),
-)
-const padding = '='.charCodeAt(0)
 /** The bits of the last digit that belong to no byte are zero. */
 const canonicalBase64 = /^[A-Za-z0-9+/]*(?:[AQgw]==|[AEIMQUYcgkosw048]=)?$/
 
-/** Node's `btoa` and `atob` cost more than the hash that they spell, so three bytes become four digits here. */
 export function base64(bytes: Uint8Array): string {
   let text = ''
-  for (let at = 0; at < bytes.length; at += 3) {
-    const bits = ((bytes[at] as number) << 16) | ((bytes[at + 1] ?? 0) << 8) | (bytes[at + 2] ?? 0)
-    text += String.fromCharCode(
-      digits.charCodeAt(bits >> 18),
-      digits.charCodeAt((bits >> 12) & 63),
-      at + 1 < bytes.length ? digits.charCodeAt((bits >> 6) & 63) : padding,
-      at + 2 < bytes.length ? digits.charCodeAt(bits & 63) : padding,
-    )
-  }
-  return text
+  for (const byte of bytes) text += String.fromCharCode(byte)
+  return btoa(text)
 }
 
 /** Throws `ProofError`, which names `what`. */
 export function fromBase64(text: string, what: string): Uint8Array {
   if (text.length % 4 !== 0 || !canonicalBase64.test(text)) invalid(`${what} is not base64`)
 
-  const paddingCount = Number(text.endsWith('=')) + Number(text.endsWith('=='))
-  const bytes = new Uint8Array((3 * text.length) / 4 - paddingCount)
-  let bits = 0
-  for (let at = 0, written = 0; written < bytes.length; at++) {
-    bits = (bits << 6) | (digitValues[text.charCodeAt(at)] as number)
-    // The second, third and fourth digit of a group each complete a byte.
-    if (at % 4 > 0) bytes[written++] = bits >> (6 - 2 * (at % 4))
-  }
+  const binary = atob(text)
+  const bytes = new Uint8Array(binary.length)
+  for (let at = 0; at < bytes.length; at++) bytes[at] = binary.charCodeAt(at)
   return bytes
 }
 
