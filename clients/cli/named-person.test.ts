@@ -100,3 +100,19 @@ test('NAMED5 --as-id blocks the id, and not the person who has it as an address'
   expect(await listBlocked()).toContain(email)
   expect(await listBlocked()).not.toContain(id)
 })
+
+test('NAMED1 revoking an address ends the tokens of its owner, and those that were issued to the address', async () => {
+  const email = 'eva@example.org'
+  const seller = await house.plainTokenFor(email, 'seller')
+  const buyer = await house.call(undefined, 'registerBuyer', { body: { name: 'Eva', email } })
+
+  expect((await run(['revoke', '--subject', email])).stderr).toContain('add --as-id')
+  expect(await run(['revoke', '--subject', email], 'y')).toMatchObject({ code: 0 })
+  for (const token of [seller, buyer.token]) expect((await house.ask('/sales', { token })).status).toBe(401)
+})
+
+test('NAMED2 unblocking an address that matches nobody says so', async () => {
+  const { code, stderr } = await run(['buyer', 'unblock', 'none@example.org', '--as-id'])
+  expect(code).toBe(1)
+  expect(stderr).toContain('nobody has this id, e-mail address')
+})

@@ -71,12 +71,14 @@ async function confirm(io: Io, finding: string, question: string, advice: string
 }
 
 /** Resolves with the id that the dry run found. If that is not the text itself, the operator must agree to the person. */
-async function confirmPerson(io: Io, typed: string, { id = typed, matched }: Trial): Promise<string> {
+async function confirmPerson(io: Io, typed: string, trial: Trial, moreAdvice = ''): Promise<string> {
+  const { id = typed, matched } = trial
   const foundId = decodeUserId(id)
   if (matched === undefined || foundId === typed) return typed
 
   const finding = `${plain(typed)} is not an id on record, but matches ${describeMatch(typed, matched)}`
-  await confirm(io, finding, 'Is this the person?', `If this is the person, give the id ${plain(foundId)}`)
+  const advice = `If this is the person, give the id ${plain(foundId)}${moreAdvice}`
+  await confirm(io, finding, 'Is this the person?', advice)
   return foundId
 }
 
@@ -84,9 +86,9 @@ async function confirmPerson(io: Io, typed: string, { id = typed, matched }: Tri
 export async function chooseSubject(io: Io, typed: string, tryOut: () => Promise<Trial>): Promise<string> {
   if (readDescription(typed) === undefined) return typed
   const trial = await tryOut()
-  if (trial.matched !== undefined) return confirmPerson(io, typed, trial)
+  const advice = `If ${plain(typed)} is the id of a token, add --as-id`
+  if (trial.matched !== undefined) return confirmPerson(io, typed, trial, `. ${advice}`)
 
-  const advice = 'If it is the id of a token, add --as-id'
   await confirm(io, `${plain(typed)} matches nobody`, 'Take it as the id of a token?', advice)
   return typed
 }

@@ -277,6 +277,23 @@ test.runIf(here)(
   },
 )
 
+test.runIf(here)('NAMED1 revoking an address also ends a token that was issued to it', async () => {
+  const email = 'eva@example.org'
+  const seller = await http.issueToken({ subject: email, roles: ['seller'] })
+  const buyer = await http.registerBuyer({ name: 'Eva Lund', email })
+  const page = await open('#/house', (await http.createSignInCode()).code)
+
+  await page.getByRole('region', { name: 'Revoke access' }).getByLabel('Account name').fill(email)
+  await page.keyboard.press('Enter')
+  await buttonOf(page.getByRole('dialog'), 'Revoke').click()
+  await sees(page, 'Eva Lund is signed out everywhere.')
+
+  for (const { token } of [seller, buyer]) {
+    const response = await fetch(`${house.url}/sales`, { headers: { authorization: `Bearer ${token}` } })
+    expect(response.status).toBe(401)
+  }
+})
+
 test.runIf(here)('guests see no token or shell command, and staff can still paste a token', async () => {
   const page = await open('#/sell')
   const technicalTexts = page

@@ -31,9 +31,11 @@ interface Request {
 }
 
 export const nobodyMatches = (): HttpAnswer =>
+  problemAnswer('not_found', { detail: 'nobody has this id, e-mail address, phone number or name' })
+
+const askForExactId = (): HttpAnswer =>
   problemAnswer('not_found', {
-    detail:
-      'nobody matches; an erasure or an export needs the exact id, which a dry run of POST /blocks finds',
+    detail: 'nobody has this id, and this operation takes no address or name: see GET /people or GET /staff',
   })
 
 function askForId(people: readonly MatchedPerson[]): HttpAnswer {
@@ -99,7 +101,8 @@ export class NamedPeople {
     const searched: Call = { ...call, target: { typedId, matched } }
     if (matched === undefined) {
       const mayProceed = ifUnmatched === 'proceed' || (ifUnmatched === 'ignore' && description === undefined)
-      return mayProceed ? { call: searched, body } : nobodyMatches()
+      if (mayProceed) return { call: searched, body }
+      return searches ? nobodyMatches() : askForExactId()
     }
     return isInPath
       ? { call: { ...searched, params: { ...call.params, [field]: matched.id } }, body }

@@ -101,9 +101,8 @@ export function RevokePanel(): JSX.Element {
         : t`Revoke all links and tokens of ${trial?.matched ? nameMatch(trial.matched) : subject}?`
     if (!(await app.ask(question, t`Revoke`))) return undefined
 
-    const { matched, siteWebhooks } = await app.http.revokeTokens({
-      subject: decodeUserId(trial?.subject ?? subject),
-    })
+    // The typed text is sent, because the server then also ends a token whose subject is that text.
+    const { matched, siteWebhooks } = await app.http.revokeTokens({ subject })
     const done = matched
       ? t`${nameMatch(matched)} is signed out everywhere.`
       : t`Nobody on record matches ${subject}. Any token with exactly this id is revoked.`
