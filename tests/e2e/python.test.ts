@@ -5,9 +5,9 @@
 import { execFile, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:http'
+import { createServer, type RequestListener } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
-import type { AddressInfo } from 'node:net'
+import type { AddressInfo, Server } from 'node:net'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { extractText } from 'unpdf'
@@ -132,6 +132,52 @@ except ClientError as error:
   expect(stdout).toBe("{'url': '/new'}\nunexpected_answer\n")
   expect(writes).toEqual(['/old'])
 })
+
+test.runIf(here && hasOpenssl)(
+  'CLIENT14 Python asks once at each step of a redirect, and keeps its token on one host and within TLS',
+  async () => {
+    const key = join(dataDir, 'redirect-key.pem')
+    const certificate = join(dataDir, 'redirect-certificate.pem')
+    const newKey = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', key]
+    const names = ['-subj', '/CN=127.0.0.1', '-addext', 'subjectAltName=IP:127.0.0.1']
+    execFileSync('openssl', ['req', '-x509', ...newKey, ...names, '-out', certificate], { stdio: 'pipe' })
+
+    const requests: string[] = []
+    const locations = new Map<unknown, string>()
+    const respond: RequestListener = ({ headers, url }, response) => {
+      requests.push(`${url} ${headers.authorization ?? 'guest'}`)
+      if (locations.has(url)) response.writeHead(307, { location: locations.get(url) })
+      response.end('{}')
+    }
+    async function listen(server: Server): Promise<number> {
+      await once(server.listen(0, '127.0.0.1'), 'listening')
+      onTestFinished(() => void server.close())
+      return (server.address() as AddressInfo).port
+    }
+    const port = await listen(createServer(respond))
+    const tlsPort = await listen(
+      createTlsServer({ key: readFileSync(key), cert: readFileSync(certificate) }, respond),
+    )
+    locations.set('/upgrade', `https://127.0.0.1:${tlsPort}/downgrade`)
+    locations.set('/downgrade', `http://127.0.0.1:${port}/plain`)
+    locations.set('/leave', `http://localhost:${port}/elsewhere`)
+
+    const program = `
+import asyncio
+from martillo import House
+for path in ("/upgrade", "/leave"):
+    asyncio.run(House("http://127.0.0.1:${port}", "secret").get(path))`
+    const env = { PYTHONPATH: join(root, 'clients/python/src'), SSL_CERT_FILE: certificate }
+    await promisify(execFile)(python, ['-c', program], { env })
+    expect(requests).toEqual([
+      '/upgrade Bearer secret',
+      '/downgrade Bearer secret',
+      '/plain guest',
+      '/leave Bearer secret',
+      '/elsewhere guest',
+    ])
+  },
+)
 
 test.runIf(here)('CLIENT14 Python takes no connection that a router may have forgotten', async () => {
   const server = createServer(({ socket }, response) => response.end(String(socket.remotePort)))

@@ -12,7 +12,7 @@ from collections.abc import Mapping
 from functools import cache, lru_cache
 from http.client import HTTPException
 from typing import Any, NamedTuple
-from urllib.parse import unquote, urlsplit
+from urllib.parse import unquote, urljoin, urlsplit
 from urllib.request import Request, getproxies, proxy_bypass
 
 import urllib3
@@ -23,11 +23,10 @@ KEPT_CONNECTIONS_MAX = 64
 SERVERS_MAX = 32
 # Routers forget a connection after a few idle minutes and tell neither side, so a request on it would hang.
 KEPT_S_MAX = 60
+REDIRECTS_MAX = 10
 
 # The callers decide what is sent again, because only they know whether that is safe.
-_ONLY_REDIRECTS = urllib3.Retry(
-    connect=False, read=False, other=0, redirect=10, raise_on_redirect=False, respect_retry_after_header=False
-)
+_NO_RETRIES = urllib3.Retry(connect=False, read=False, other=0, respect_retry_after_header=False)
 
 # This is the wall clock's time, because the monotonic clock stands still while a computer sleeps.
 _kept_since_s = 0.0
@@ -45,18 +44,47 @@ def send(request: Request, timeout_s: float, *, is_repeatable: bool) -> Response
     A server may close an idle connection just as a request leaves on it. So a request that cannot be sent again only
     takes a connection that was opened within the same second, which no server closes yet.
     """
+    response = _send_once(request, timeout_s, is_repeatable)
+    for _ in range(REDIRECTS_MAX):
+        location = request.get_method() == "GET" and response.get_redirect_location()
+        redirected = location and _redirect(request, location)
+        if not redirected:
+            break
+        request = redirected
+        response = _send_once(request, timeout_s, is_repeatable)
+    return Response(response.status, response.data, response.headers)
+
+
+def _redirect(request: Request, location: str) -> Request | None:
+    """Returns None if `location` is not a web address. The token stays with its host, and never leaves TLS."""
+    old = urlsplit(request.full_url)
+    try:
+        new = urlsplit(urljoin(request.full_url, location))
+    except ValueError:
+        return None
+    if new.scheme not in ("http", "https") or not new.hostname:
+        return None
+
+    redirected = Request(new._replace(fragment="").geturl(), headers=request.headers, method="GET")
+    if new.hostname != old.hostname or new.scheme not in (old.scheme, "https"):
+        redirected.remove_header("Authorization")
+        redirected.remove_header("Cookie")
+    return redirected
+
+
+def _send_once(request: Request, timeout_s: float, is_repeatable: bool) -> Any:
+    """Each server has its own proxy and certificates, so urllib3 must not follow a redirect with those of this one."""
     origin = (request.type, request.host)
     if not 0 <= time.time() - _kept_since_s < KEPT_S_MAX:
         _forget_connections()
 
     try:
         pool = _find_kept_pool(*origin) if is_repeatable else _find_recent_pool(*origin, int(time.monotonic()))
-        response = pool.open(request, timeout_s)
+        return pool.open(request, timeout_s)
     except urllib3.exceptions.HTTPError as error:
         # The other connections have probably broken too, and a retry must not take one of them.
         _forget_connections()
         raise _find_cause(error) from None
-    return Response(response.status, response.data, response.headers)
 
 
 class _Pool:
@@ -68,19 +96,18 @@ class _Pool:
         self._direct = None if is_proxied else self._manager.connection_from_url(f"{scheme}://{host}")
 
     def open(self, request: Request, timeout_s: float) -> Any:
-        """The manager parses the address and looks up its connections each time, so only proxies and redirects use it."""
+        """The manager parses the address and looks up its connections each time, so only proxies use it."""
         method = request.get_method()
         options: dict[str, Any] = {
             "body": request.data,
             "headers": dict(request.header_items()),
             "timeout": timeout_s,
-            "retries": _ONLY_REDIRECTS,
+            "retries": _NO_RETRIES,
+            "redirect": False,
         }
-        if self._direct is not None:
-            response = self._direct.urlopen(method, request.selector, redirect=False, assert_same_host=False, **options)
-            if method != "GET" or not response.get_redirect_location():
-                return response
-        return self._manager.urlopen(method, request.full_url, redirect=method == "GET", **options)
+        if self._direct is None:
+            return self._manager.urlopen(method, request.full_url, **options)
+        return self._direct.urlopen(method, request.selector, assert_same_host=False, **options)
 
 
 def _create_manager(scheme: str, host: str) -> urllib3.PoolManager:
