@@ -23,6 +23,8 @@ export const auditExport: Job = {
     const token = await issueAuditorToken(api)
 
     const common = ['--token', token, '--json']
+    // What the server still does for the bids would otherwise count towards the floor.
+    await house.waitUntilIdle()
     const report = await house.runCommand('reports', 'run', 'bids', '--so-far', '--format', 'csv', ...common)
     const audit = await house.runCommand('audit', id, '--export', 'sale.jsonl', ...common)
 

@@ -1,6 +1,7 @@
 /** A site's webhook catches up with the events of several sales, after its receiver was down (docs/guides/marketplace.md). */
+import type { LotEvent } from '../../protocol/office/billing/marketplace.ts'
 import { startReceiver } from '../../tests/support/webhook-receiver.ts'
-import type { Job } from './job.ts'
+import { checkCount, type Job } from './job.ts'
 import { createSale, placeBids, registerBidders } from './sales.ts'
 
 const saleCount = 10
@@ -24,10 +25,17 @@ export const siteWebhook: Job = {
 
     let isUp = false
     const takenIds = new Set<string>()
+    const latestBySale = new Map<string, number>()
+    let lateCount = 0
     let first: { readonly ms: number; readonly serverCpuMs: number } | undefined
-    const receiver = await startReceiver(({ id }, response) => {
+    const receiver = await startReceiver(({ body, id }, response) => {
       if (!isUp) return void response.writeHead(503).end()
       first ??= { ms: performance.now(), serverCpuMs: house.readServerCpuMs() }
+
+      const { at, auctionId } = (JSON.parse(body) as { readonly data: LotEvent }).data
+      const [saleId = ''] = auctionId.split(':')
+      if (at >= (latestBySale.get(saleId) ?? 0)) latestBySale.set(saleId, at)
+      else if (!takenIds.has(id)) lateCount += 1
       takenIds.add(id)
       setTimeout(() => response.writeHead(204).end(), receiverMs)
     })
@@ -41,6 +49,7 @@ export const siteWebhook: Job = {
       await receiver.stop()
     }
 
+    checkCount('events after a later one of their sale', lateCount, 0)
     const ms = performance.now() + receiverMs - (first?.ms ?? 0)
     const serverCpuMs = house.readServerCpuMs() - (first?.serverCpuMs ?? 0)
     return { ms, floorMs: (size * receiverMs) / saleCount, serverCpuMs }
