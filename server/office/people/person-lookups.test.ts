@@ -178,6 +178,22 @@ test('NAMED2 removing an unknown id succeeds without an event', async () => {
   expect(await readLedger()).not.toContain(':never')
 })
 
+test('NAMED2 ending the links of a clerk refuses their address, unless it is the id of another clerk', async () => {
+  const email = 'lia@example.org'
+  const { id } = await invite('Lia Voss', email)
+  const endLinks = (typed: string) => ask('DELETE', `/staff/${encodeURIComponent(typed)}/guest-links`)
+
+  const refused = await endLinks(email)
+  expect(refused.status).toBe(404)
+  expect(refused.body['detail']).toContain(id)
+  expect((await endLinks('Lia Voss')).status).toBe(404)
+  expect(await readLedger()).not.toContain(email)
+  expect((await endLinks(id)).status).toBe(204)
+
+  await house.call(await house.tokenFor(email, 'seller'), 'createSale', { body: { title: 'Maps' } })
+  expect((await endLinks(email)).status).toBe(204)
+})
+
 test('NAMED3 an address gives a job, but tells an outside seller nothing about the staff', async () => {
   const hana = await invite('Hana', 'hana@example.org')
   const outsider = await house.tokenFor('outsider', 'seller')

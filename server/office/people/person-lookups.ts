@@ -7,7 +7,6 @@
 import { readPages } from '../../../lib/runtime/read-pages.ts'
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
-import { orderedNameKey } from '../../../protocol/office/same-guest.ts'
 import { findRehearsalOf } from '../../../protocol/sales/practice.ts'
 import type { MatchedPerson } from '../../../protocol/values/named-person.ts'
 import type { PersonDescription } from '../../../protocol/values/person-description.ts'
@@ -25,21 +24,14 @@ import {
   readOwnBids,
 } from '../directory/account-use.ts'
 import { readConsignors } from '../directory/consignor-register.ts'
-import { type Contact, readPeople } from '../directory/contacts.ts'
+import { readPeople } from '../directory/contacts.ts'
 import { resolvePerson } from '../directory/resolved-person.ts'
 import { countSales } from '../directory/seller-lots.ts'
 import { readStaffNames } from '../directory/staff-names.ts'
+import { fits } from './fits-description.ts'
 import { readColleagues } from './sign-in/staff-access.ts'
 
 const peoplePerRead = 500
-
-const keepDigits = (phone: string): string => phone.replace(/\D/g, '')
-
-function fits({ field, value }: PersonDescription, { email, name = '', phone = '' }: Contact): boolean {
-  if (field === 'email') return email === value
-  if (field === 'phone') return keepDigits(phone) === keepDigits(value)
-  return orderedNameKey(name) === orderedNameKey(value)
-}
 
 const toMatch = ({ id, name }: Pick<PersonView, 'id' | 'name'>): MatchedPerson => ({ id, name })
 

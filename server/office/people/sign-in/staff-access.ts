@@ -9,9 +9,12 @@ import { readPages } from '../../../../lib/runtime/read-pages.ts'
 import { isId, type SubjectId } from '../../../../protocol/ids.ts'
 import { orderedNameKey } from '../../../../protocol/office/same-guest.ts'
 import type { StaffSetUpBody } from '../../../../protocol/office/sign-in.ts'
+import { decodeUserId } from '../../../../protocol/user-ids.ts'
+import { readDescription } from '../../../../protocol/values/person-description.ts'
 import { type Cluster, type PersonView, reads, type StreamEvent } from '../../../../state-cluster/index.ts'
 import { endSessions, tooManyRevoked } from '../../../engine/access/end-sessions.ts'
-import { isStaff, may } from '../../../engine/access/policy.ts'
+import { readHouseIds } from '../../../engine/access/house-ids.ts'
+import { hasIdOfStaff, isStaff, may } from '../../../engine/access/policy.ts'
 import { firstGroup, invitedPrefix } from '../../../engine/access/revoked.ts'
 import { actsAs } from '../../../engine/auth/caller.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
@@ -22,6 +25,7 @@ import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import { readSales } from '../../billing/consignor-scope.ts'
 import { describeSeller } from '../../directory/account-use.ts'
 import { listWebhooksToCheck } from '../../directory/webhooks-to-check.ts'
+import { fits } from '../fits-description.ts'
 
 export interface StaffAccessContext {
   /** Applies the latest revocations to this server. */
@@ -56,6 +60,21 @@ const neverInvited = (): HttpAnswer =>
     detail: "only invited staff can be removed: end anybody else's access with POST /tokens/revoke",
   })
 
+const askForIdOf = ({ id, name }: Member): HttpAnswer =>
+  problemAnswer('not_found', { detail: `no clerk has this id: if you mean ${name}, give the id ${id}` })
+
+/** Finds the member whose address or name was given in place of an id. The id of a clerk who was never invited wins. */
+async function findDescribedMember(call: Call, typedId: SubjectId): Promise<Member | undefined> {
+  const description = readDescription(decodeUserId(typedId))
+  const member = description && (await readStaff(call)).find((one) => fits(description, one))
+  if (member === undefined) return undefined
+
+  const isClerk =
+    (await readHouseIds(call.cluster)).includes(typedId) ||
+    (await readSales(call.cluster)).some((sale) => hasIdOfStaff(describeSeller(typedId), sale))
+  return isClerk ? undefined : member
+}
+
 export function staffAccessHandlers({ revoked }: StaffAccessContext) {
   /** Responds once this server refuses the tokens. */
   async function respond(refusal?: HttpAnswer): Promise<HttpAnswer> {
@@ -72,6 +91,9 @@ export function staffAccessHandlers({ revoked }: StaffAccessContext) {
       const { cluster, params } = call
       const issuer = params['id'] as SubjectId
       if (!isId(issuer)) return problemAnswer('not_found')
+      const described = await findDescribedMember(call, issuer)
+      if (described !== undefined) return askForIdOf(described)
+
       await cluster.propose(firstGroup(cluster), {
         type: 'revoke_links',
         issuer,
