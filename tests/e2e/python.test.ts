@@ -7,7 +7,7 @@ import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
-import type { AddressInfo, Server } from 'node:net'
+import { type AddressInfo, createServer as createTcpServer, type Server } from 'node:net'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { extractText } from 'unpdf'
@@ -106,6 +106,54 @@ asyncio.run(House("http://${host}").post("/write", {}))`
     '/write direct',
   ])
   expect(ports.size).toBe(2)
+})
+
+test.runIf(here)('CLIENT14 Python resends a read once if its TLS connection was closed', async () => {
+  let connections = 0
+  const server = createTcpServer((socket) => {
+    connections += 1
+    socket.once('data', () => socket.end())
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void server.close())
+
+  const program = `
+import asyncio
+from martillo import ClientError, House
+try:
+    asyncio.run(House("https://127.0.0.1:${(server.address() as AddressInfo).port}").get("/"))
+except ClientError as error:
+    print(error.code)`
+  const env = { PYTHONPATH: join(root, 'clients/python/src') }
+  const { stdout } = await promisify(execFile)(python, ['-c', program], { env })
+  expect(stdout).toBe('unreachable\n')
+  expect(connections).toBe(2)
+})
+
+test.runIf(here).each([
+  ['http', 'se%C3%B1or€', 'señor€'],
+  ['https', 'secret', 'secret'],
+])('CLIENT14 Python asks for a tunnel as urllib does, with %s and %s', async (scheme, written, password) => {
+  const logins = new Set<unknown>()
+  const proxy = createServer().on('connect', ({ headers }, socket) => {
+    logins.add(headers['proxy-authorization'])
+    socket.end('HTTP/1.1 403 Forbidden\r\n\r\n')
+  })
+  await once(proxy.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void proxy.close())
+
+  const host = `127.0.0.1:${(proxy.address() as AddressInfo).port}`
+  const program = `
+import asyncio, contextlib
+from martillo import ClientError, House
+with contextlib.suppress(ClientError):
+    asyncio.run(House("https://${host}").get("/"))`
+  const env = {
+    PYTHONPATH: join(root, 'clients/python/src'),
+    HTTPS_PROXY: `${scheme}://ada:${written}@${host}`,
+  }
+  await promisify(execFile)(python, ['-c', program], { env })
+  expect([...logins]).toEqual([`Basic ${Buffer.from(`ada:${password}`).toString('base64')}`])
 })
 
 test.runIf(here)('CLIENT14 Python follows the redirect of a read, but sends a write only once', async () => {

@@ -8,11 +8,12 @@ from __future__ import annotations
 import os
 import ssl
 import time
+from base64 import b64encode
 from collections.abc import Mapping
 from functools import cache, lru_cache
 from http.client import HTTPException
 from typing import Any, NamedTuple
-from urllib.parse import unquote, urljoin, urlsplit
+from urllib.parse import unquote_to_bytes, urljoin, urlsplit
 from urllib.request import Request, getproxies, proxy_bypass
 
 import urllib3
@@ -123,8 +124,11 @@ def _create_manager(scheme: str, host: str) -> urllib3.PoolManager:
 
     address = urlsplit(proxy if "://" in proxy else f"http://{proxy}")
     login, _, proxy_host = address.netloc.rpartition("@")
-    headers = urllib3.make_headers(proxy_basic_auth=unquote(login) or None)
-    return urllib3.ProxyManager(f"{address.scheme}://{proxy_host}", proxy_headers=headers, **options)
+    # urllib3 would spell the login in Latin-1, but urllib spells it in UTF-8.
+    headers = {"Proxy-Authorization": f"Basic {b64encode(unquote_to_bytes(login)).decode()}"} if login else {}
+    # urllib asks for a tunnel without TLS, so many settings call a plain proxy "https://".
+    proxy_scheme = "http" if scheme == address.scheme == "https" else address.scheme
+    return urllib3.ProxyManager(f"{proxy_scheme}://{proxy_host}", proxy_headers=headers, **options)
 
 
 @lru_cache(SERVERS_MAX)
@@ -156,10 +160,10 @@ def _forget_connections() -> None:
 
 
 def _find_cause(error: Exception) -> Exception:
-    """Finds the standard library's error behind one of urllib3."""
+    """Finds the standard library's error behind one of urllib3, whose `__cause__` may lead nowhere."""
     cause: BaseException | None = error
     while cause is not None and not isinstance(cause, (OSError, HTTPException)):
-        cause = cause.__cause__ or cause.__context__
+        cause = cause.__context__ or cause.__cause__
     return cause or OSError(str(error))
 
 
