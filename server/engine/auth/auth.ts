@@ -429,11 +429,12 @@ export class Tokens {
   #ownIdentity({ payload, key }: Exclude<Read, { refused: TokenCheck }>): Identity | undefined {
     const read = ownIdentity(payload)
     if (read === undefined || key === undefined) return undefined
+    // A field comes first. After a leading spread, Node 20 gives each identity a shape of its own, which slows all its readers.
     const identity = {
+      standings: this.standings,
       ...read,
       ...this.merges.createCaller(subjectOf(read)),
       ...this.#markProviderStaff(subjectOf(read), read.roles),
-      standings: this.standings,
       expiresAtMs: Math.min(read.expiresAtMs, key.untilMs),
     }
     this.#keyOf.set(identity, key)
