@@ -90,7 +90,8 @@ test.runIf(here)('CLIENT14 Python keeps its connection, and honours the proxy va
   // The server is its own proxy, and a request for a proxy has the whole URL.
   const host = `127.0.0.1:${(server.address() as AddressInfo).port}`
   const program = `
-import asyncio
+import asyncio, time
+time.time = lambda: 0
 from martillo import House
 asyncio.run(House("http://${host}").get("/read"))
 asyncio.run(House("http://${host}").post("/write", {}))`
@@ -226,26 +227,6 @@ for path in ("/upgrade", "/leave"):
     ])
   },
 )
-
-test.runIf(here)('CLIENT14 Python takes no connection that a router may have forgotten', async () => {
-  const server = createServer(({ socket }, response) => response.end(String(socket.remotePort)))
-  server.keepAliveTimeout = 0
-  await once(server.listen(0, '127.0.0.1'), 'listening')
-  onTestFinished(() => void server.close())
-
-  const program = `
-import asyncio, time
-from martillo import House
-house = House("http://127.0.0.1:${(server.address() as AddressInfo).port}")
-began_s = time.time()
-for passed_s in (0, 50, 300, 310):
-    time.time = lambda: began_s + passed_s
-    print(asyncio.run(house.get("/port")))`
-  const env = { PYTHONPATH: join(root, 'clients/python/src') }
-  const { stdout } = await promisify(execFile)(python, ['-c', program], { env })
-  const ports = stdout.trim().split('\n')
-  expect(ports.map((port) => ports.indexOf(port))).toEqual([0, 0, 2, 2])
-})
 
 test.runIf(here && hasOpenssl)(
   'CLIENT14 Python trusts a private authority only if told to, and only for its names',

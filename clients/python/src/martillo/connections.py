@@ -8,9 +8,10 @@ from __future__ import annotations
 import os
 import ssl
 import time
+import weakref
 from base64 import b64encode
 from collections.abc import Mapping
-from functools import cache, lru_cache
+from functools import lru_cache
 from http.client import HTTPException
 from typing import Any, NamedTuple
 from urllib.parse import unquote_to_bytes, urljoin, urlsplit
@@ -21,16 +22,19 @@ from urllib3.util.ssl_ import create_urllib3_context
 
 # Further concurrent requests to one server open connections that are not kept.
 KEPT_CONNECTIONS_MAX = 64
-SERVERS_MAX = 32
-# Routers forget a connection after a few idle minutes and tell neither side, so a request on it would hang.
+POOLS_MAX = 32
+# A connection can die without a word to either side, and a request on it then hangs. So a server's connections are
+# trusted only just after it has responded.
+SILENT_S_MAX = 1
+# Even while some are busy, a router forgets the others after a few idle minutes.
 KEPT_S_MAX = 60
 REDIRECTS_MAX = 10
 
 # The callers decide what is sent again, because only they know whether that is safe.
 _NO_RETRIES = urllib3.Retry(connect=False, read=False, other=0, respect_retry_after_header=False)
 
-# This is the wall clock's time, because the monotonic clock stands still while a computer sleeps.
-_kept_since_s = 0.0
+# Times here are the wall clock's, because the monotonic clock stands still while a computer sleeps.
+_kept_since_s = time.time()
 
 
 class Response(NamedTuple):
@@ -75,34 +79,37 @@ def _redirect(request: Request, location: str) -> Request | None:
 
 def _send_once(request: Request, timeout_s: float, is_repeatable: bool) -> Any:
     """Each server has its own proxy and certificates, so urllib3 must not follow a redirect with those of this one."""
-    origin = (request.type, request.host)
-    if not 0 <= time.time() - _kept_since_s < KEPT_S_MAX:
-        _forget_connections()
-
+    # Early versions of urllib3 send with a connection's previous timeout, so each timeout has its own pool.
+    key = (request.type, request.host, timeout_s)
     try:
-        pool = _find_kept_pool(*origin) if is_repeatable else _find_recent_pool(*origin, int(time.monotonic()))
-        return pool.open(request, timeout_s)
+        pool = _find_trusted_pool(*key) if is_repeatable else _find_recent_pool(*key, int(time.monotonic()))
+        response = pool.open(request)
+        pool.heard_at_s = time.time()
+        return response
     except urllib3.exceptions.HTTPError as error:
         # The other connections have probably broken too, and a retry must not take one of them.
-        _forget_connections()
+        forget_connections()
         raise _find_cause(error) from None
 
 
 class _Pool:
     """The connections to one server."""
 
-    def __init__(self, scheme: str, host: str) -> None:
+    def __init__(self, scheme: str, host: str, timeout_s: float) -> None:
+        self.heard_at_s = time.time()
+        self._timeout_s = timeout_s
         self._manager = _create_manager(scheme, host)
+        weakref.finalize(self, self._manager.clear)
         is_proxied = isinstance(self._manager, urllib3.ProxyManager)
         self._direct = None if is_proxied else self._manager.connection_from_url(f"{scheme}://{host}")
 
-    def open(self, request: Request, timeout_s: float) -> Any:
+    def open(self, request: Request) -> Any:
         """The manager parses the address and looks up its connections each time, so only proxies use it."""
         method = request.get_method()
         options: dict[str, Any] = {
             "body": request.data,
             "headers": dict(request.header_items()),
-            "timeout": timeout_s,
+            "timeout": self._timeout_s,
             "retries": _NO_RETRIES,
             "redirect": False,
         }
@@ -114,7 +121,9 @@ class _Pool:
 def _create_manager(scheme: str, host: str) -> urllib3.PoolManager:
     options: dict[str, Any] = {"maxsize": KEPT_CONNECTIONS_MAX}
     if scheme == "https":
-        options["ssl_context"] = _load_certificates(ssl.get_default_verify_paths())
+        paths = ssl.get_default_verify_paths()
+        versions = tuple((path, os.stat(path).st_mtime_ns) for path in (paths.cafile, paths.capath) if path)
+        options["ssl_context"] = _load_certificates(versions)
         # Debian's build would otherwise add the system's roots, and read them again for each connection.
         options["ca_certs"] = None
 
@@ -131,19 +140,29 @@ def _create_manager(scheme: str, host: str) -> urllib3.PoolManager:
     return urllib3.ProxyManager(f"{proxy_scheme}://{proxy_host}", proxy_headers=headers, **options)
 
 
-@lru_cache(SERVERS_MAX)
-def _find_kept_pool(scheme: str, host: str) -> _Pool:
-    return _Pool(scheme, host)
+def _find_trusted_pool(scheme: str, host: str, timeout_s: float) -> _Pool:
+    pool = _find_kept_pool(scheme, host, timeout_s)
+    now_s = time.time()
+    if 0 <= now_s - pool.heard_at_s < SILENT_S_MAX and now_s - _kept_since_s < KEPT_S_MAX:
+        return pool
+
+    forget_connections()
+    return _find_kept_pool(scheme, host, timeout_s)
+
+
+@lru_cache(POOLS_MAX)
+def _find_kept_pool(scheme: str, host: str, timeout_s: float) -> _Pool:
+    return _Pool(scheme, host, timeout_s)
 
 
 @lru_cache(1)
-def _find_recent_pool(scheme: str, host: str, _second: int) -> _Pool:
-    return _Pool(scheme, host)
+def _find_recent_pool(scheme: str, host: str, timeout_s: float, _second: int) -> _Pool:
+    return _Pool(scheme, host, timeout_s)
 
 
-@cache
-def _load_certificates(_paths: ssl.DefaultVerifyPaths) -> ssl.SSLContext:
-    """Reading the root certificates costs as much as a hundred requests, so it happens once for each set of paths."""
+@lru_cache(1)
+def _load_certificates(_versions: tuple[tuple[str, int], ...]) -> ssl.SSLContext:
+    """Reading the root certificates costs as much as a hundred requests, so it happens only when their files change."""
     context = create_urllib3_context()
     context.load_default_certs()
     # A private authority may name its server only in the certificate's subject.
@@ -151,7 +170,7 @@ def _load_certificates(_paths: ssl.DefaultVerifyPaths) -> ssl.SSLContext:
     return context
 
 
-def _forget_connections() -> None:
+def forget_connections() -> None:
     """Requests in flight go on. A pool's connections close when the last of its requests has ended."""
     global _kept_since_s
     _find_kept_pool.cache_clear()
@@ -169,4 +188,4 @@ def _find_cause(error: Exception) -> Exception:
 
 # Two processes that share a connection would read each other's responses. Windows cannot fork.
 if hasattr(os, "register_at_fork"):
-    os.register_at_fork(after_in_child=_forget_connections)
+    os.register_at_fork(after_in_child=forget_connections)

@@ -1,0 +1,107 @@
+/** When the Python client reuses a connection, and when it opens a new one. Skipped without python3-urllib3 and python3-websockets. */
+import { execFile, execFileSync } from 'node:child_process'
+import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
+import { createServer, type RequestListener, type ServerResponse } from 'node:http'
+import { createServer as createTlsServer } from 'node:https'
+import type { AddressInfo, Server } from 'node:net'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { expect, onTestFinished, test } from 'vitest'
+import { hasTool, removeFolder, root, temporaryFolder } from '../support/processes.ts'
+
+const python = '/usr/bin/python3'
+const here = hasTool('python3-urllib3 and python3-websockets', python, ['-c', 'import urllib3, websockets'])
+const hasOpenssl = hasTool('openssl', 'openssl', ['version'])
+
+/** The program moves the wall clock by setting `now_s`. */
+const preamble = `
+import asyncio, time
+now_s = time.time()
+time.time = lambda: now_s
+from martillo import House`
+
+/** Returns the lines that the program printed. It must warn of nothing, such as a socket that was left open. */
+async function run(program: string, variables: NodeJS.ProcessEnv = {}): Promise<string[]> {
+  const env = { PYTHONPATH: join(root, 'clients/python/src'), ...variables }
+  const args = ['-W', 'always::ResourceWarning', '-c', preamble + program]
+  const { stderr, stdout } = await promisify(execFile)(python, args, { env })
+  expect(stderr).toBe('')
+  return stdout.trim().split('\n')
+}
+
+async function listen(server: Server): Promise<number> {
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void server.close())
+  return (server.address() as AddressInfo).port
+}
+
+const serve = (respond: RequestListener) => listen(createServer({ keepAliveTimeout: 0 }, respond))
+const respondWithPort: RequestListener = ({ socket }, response) => response.end(String(socket.remotePort))
+const findFirstUses = (ports: string[]) => ports.map((port) => ports.indexOf(port))
+
+test.runIf(here)('CLIENT14 Python opens a new connection after a second of silence', async () => {
+  const ports = await run(`
+house = House("http://127.0.0.1:${await serve(respondWithPort)}")
+for pause_s in (0, 0.75, 0.75, 1.25, 0.75, -5):
+    now_s += pause_s
+    print(asyncio.run(house.get("/")))`)
+  expect(findFirstUses(ports)).toEqual([0, 0, 0, 3, 3, 5])
+})
+
+test.runIf(here)('CLIENT14 Python renews even a busy connection after a minute', async () => {
+  const ports = await run(`
+house = House("http://127.0.0.1:${await serve(respondWithPort)}")
+for _ in range(100):
+    now_s += 0.75
+    print(asyncio.run(house.get("/")))`)
+  expect(new Set(ports).size).toBe(2)
+})
+
+test.runIf(here)('CLIENT14 Python gives an upload a connection with its own timeout', async () => {
+  const ports = await run(`
+house = House("http://127.0.0.1:${await serve(respondWithPort)}")
+print(asyncio.run(house.get("/")))
+print(asyncio.run(house.request("POST", "/photos", body=bytes(20_000))))
+print(asyncio.run(house.get("/")))`)
+  expect(findFirstUses(ports)).toEqual([0, 1, 0])
+})
+
+test.runIf(here)("CLIENT50 an overdue bid's copy takes no connection that Python has kept", async () => {
+  const reads: ServerResponse[] = []
+  const port = await serve(({ method, socket }, response) => {
+    if (method === 'POST') {
+      const isKept = reads.some((read) => read.req.socket === socket)
+      if (!isKept) response.end('"accepted"')
+    } else if (reads.push(response) === 3) for (const read of reads) read.end('{}')
+  })
+
+  const lines = await run(`
+async def main():
+    house = House("http://127.0.0.1:${port}")
+    await asyncio.gather(*[house.get("/") for _ in range(3)])
+    print(await asyncio.wait_for(house.post("/bids", {}), 20))
+asyncio.run(main())`)
+  expect(lines).toEqual(['accepted'])
+})
+
+test.runIf(here && hasOpenssl)('CLIENT14 Python reads a renewed certificate file again', async () => {
+  const folder = temporaryFolder()
+  onTestFinished(() => removeFolder(folder))
+  function serveWithCertificate(name: string): Promise<number> {
+    const key = join(folder, `${name}.key`)
+    const cert = join(folder, name)
+    const newKey = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', key]
+    const names = ['-subj', `/CN=${name}`, '-addext', 'subjectAltName=IP:127.0.0.1']
+    execFileSync('openssl', ['req', '-x509', ...newKey, ...names, '-out', cert], { stdio: 'pipe' })
+    const options = { key: readFileSync(key), cert: readFileSync(cert) }
+    return listen(createTlsServer(options, (_, response) => response.end(`"${name}"`)))
+  }
+
+  const program = `
+import shutil
+print(asyncio.run(House("https://127.0.0.1:${await serveWithCertificate('first')}").get("/")))
+shutil.copyfile("${join(folder, 'second')}", "${join(folder, 'first')}")
+print(asyncio.run(House("https://127.0.0.1:${await serveWithCertificate('second')}").get("/")))`
+  expect(await run(program, { SSL_CERT_FILE: join(folder, 'first') })).toEqual(['first', 'second'])
+})
