@@ -18,6 +18,7 @@ const folders = [
   'server',
   'services',
   'state-cluster',
+  'tests/explore',
 ]
 
 const sources = folders.flatMap((folder) =>

@@ -2,7 +2,7 @@
  * The observer's own reading of what holds a lot although it is paid: its buyer's disputes and shipping, staff, or a new address.
  * It also judges how far a release reaches.
  */
-import { dropWhile, isEqual, sumBy, uniqBy } from 'es-toolkit'
+import { dropWhile, isEqual, partition, sumBy, uniqBy } from 'es-toolkit'
 import type { Json } from '../steps.ts'
 import type { View } from '../stories/view.ts'
 import { type Bill, findBill, listBills, nameBill, sumInvoice } from './bills.ts'
@@ -60,9 +60,11 @@ function hasLeftDebt(view: View, bill: Bill, dispute: Json): boolean {
 
 /** The open disputes, and the lost ones whose debt is unpaid. */
 function listUnsettled(view: View, bill: Bill): Json[] {
-  return listDisputes(view, bill).filter(
-    (one) => one.status !== 'lost' || (bill.net > 0 && hasLeftDebt(view, bill, one)),
-  )
+  const [lost, open] = partition(listDisputes(view, bill), ({ status }) => status === 'lost')
+  const unpaid = lost.filter((one) => bill.net > 0 && hasLeftDebt(view, bill, one))
+  // Fallback for release 0.12.0, in which other money on the bill ends the hold for an open dispute.
+  const isCovered = view.awaitsUpgrade && sumBy(open, ({ amount }) => amount) <= -bill.net
+  return isCovered ? unpaid : [...open, ...unpaid]
 }
 
 /** The unsettled disputes of the payments that this bill's people made for a partner, from whom they may be unlinked by now. */
@@ -135,7 +137,8 @@ function listCauses(view: View, purchase: Json): Record<'disputed' | 'shipping',
   const bills = listBuyerBills(view, purchase)
   const disputes = bills.flatMap((bill) => [
     ...listUnsettled(view, bill),
-    ...listDisputesAsPartner(view, bill),
+    // Fallback for release 0.12.0, in which a dispute holds only the lots of the bill that it paid.
+    ...(view.awaitsUpgrade ? [] : listDisputesAsPartner(view, bill)),
     ...listFarDisputes(view, bill),
     ...listRecalledDisputes(view, bill),
   ])

@@ -1,6 +1,7 @@
 /**
  * The rules that the last release breaks, and that hold only once a newer feature is on.
- * A story that starts before the upgrade is excused from them until then. Empty this list when a release is recorded.
+ * A story that starts before the upgrade is excused from them until then.
+ * Fallback for release 0.12.0: empty this list when the next release is recorded.
  */
 import { bookRules } from './book.ts'
 import { consignorRules } from './consignors.ts'
@@ -19,8 +20,4 @@ export const newRules: readonly string[] = [
   consignorRules.proceeds,
   consignorRules.copied,
   consignorRules.inherited,
-  // Before that feature, other money on a bill also ends the hold for a dispute.
-  'a lot whose payment is disputed stays',
-  'a held order says so',
-  'a hold ends only by a release, a lift or the end of its cause',
 ]

@@ -16,6 +16,8 @@ export const ownPeopleRules = {
   named: "no mail calls the house's sale an independent seller's",
 }
 
+const clerkNames = ['vera', 'carl'] as const
+
 const atDoor = ['paddles.admit', 'paddles.approve']
 
 /** As docs/reference/permissions.md lists them. A manager has these and more. */
@@ -45,25 +47,26 @@ const permissionsByJob: Readonly<Record<string, readonly string[]>> = {
   ],
 }
 
-const everyPermission = Object.values(permissionsByJob).flat()
+const managersPermissions = Object.values(permissionsByJob).flat()
 
 /** The sales that the house's own people have listed in the story's opening. */
 const listOwnSales = ({ cast }: Scene): string[] =>
   ['gala', 'spring'].flatMap((name) => cast.ids.get(name) ?? [])
 
-/** What the person must be able to do in the sale, by their role or by the jobs that an operator sees for them. */
+/** What the person must be able to do in the sale, by the jobs that an operator sees for them. */
 async function listDue({ cast, stage }: Scene, name: Name, saleId: string): Promise<readonly string[]> {
-  if (isOperator(name)) return everyPermission
   const { staff = [] } = (await stage.deployment.read(`/sales/${saleId}/staff`)).body
   const { jobs = [] } = staff.find(({ id }: Json) => id === cast.findId(name)) ?? {}
-  return jobs.flatMap((job: string) => (job === 'manager' ? everyPermission : (permissionsByJob[job] ?? [])))
+  return jobs.flatMap((job: string) =>
+    job === 'manager' ? managersPermissions : (permissionsByJob[job] ?? []),
+  )
 }
 
 async function* checkPermissions(scene: Scene): AsyncGenerator<Verdict> {
   const { acts, cast, saleId, stage } = scene
   if (acts.length === 0 || !listOwnSales(scene).includes(saleId)) return
 
-  for (const name of ['vera', 'carl'] as const) {
+  for (const name of clerkNames) {
     const due = await listDue(scene, name, saleId)
     if (due.length === 0 || cast.listDevices(name).length === 0) continue
     const { body, status } = await stage.send(name, 'GET', `/sales/${saleId}`)
@@ -77,27 +80,29 @@ async function* checkPermissions(scene: Scene): AsyncGenerator<Verdict> {
 
 /** A refusal because of who asks, and not because of what they ask for. */
 const isForbidden = ({ code }: Partial<Refusal>): boolean =>
-  /^(not_the_seller|role_missing):/.test(code ?? '')
+  /^(not_the_seller|role_missing):|has not chosen to hear from/.test(code ?? '')
 
 /** Some fields need a further permission, which the refusal then names. */
 function namesOtherPermission({ code = '' }: Partial<Refusal>, due: readonly string[]): boolean {
   return difference(code.match(/\b[a-z]+\.[a-z-]+\b/g) ?? [], due).length > 0
 }
 
-async function* checkRequests(scene: Scene): AsyncGenerator<Verdict> {
+async function* checkRequests(scene: Scene, names: readonly Name[]): AsyncGenerator<Verdict> {
   const { acts, before, refusals } = scene
   for (const request of [...acts, ...refusals]) {
     const { actor, body, name, path, permission = '' } = request
     const refusal: Partial<Refusal> = request
     const saleId = listOwnSales(scene).find((id) => path.includes(id) || body.saleId === id)
-    if (
-      saleId === undefined ||
-      (actor !== 'vera' && actor !== 'carl' && actor !== 'omar' && actor !== 'olga')
-    )
+    if (saleId === undefined || actor === undefined || !names.includes(actor)) continue
+
+    const detail = `${actor} was refused ${name}: ${refusal.code}`
+    // An operator holds every permission.
+    if (isOperator(actor)) {
+      yield check(ownPeopleRules.accepted, !isForbidden(refusal), detail)
       continue
+    }
 
     const due = await listDue(scene, actor, saleId)
-    const detail = `${actor} was refused ${name}: ${refusal.code}`
     if (due.includes(permission) && !namesOtherPermission(refusal, due))
       yield check(ownPeopleRules.accepted, !isForbidden(refusal), detail)
 
@@ -160,11 +165,12 @@ function hasUnknownLister(scene: Scene): boolean {
 
 export async function* ownPeopleCanWork(scene: Scene): AsyncGenerator<Verdict> {
   yield* checkMail(scene)
+  yield* checkRequests(scene, ['olga', 'omar'])
   if (hasUnknownLister(scene))
     return yield exempt(
       ownPeopleRules.permitted,
       'the operator who listed the sale has not acted since the upgrade',
     )
   yield* checkPermissions(scene)
-  yield* checkRequests(scene)
+  yield* checkRequests(scene, clerkNames)
 }
