@@ -396,7 +396,7 @@ export class History<Event> {
   /** The last block of a stream with a number below this one. */
   #lastRow(stream: StreamId, before: number): StoreRow | undefined {
     const range = eventBlockRange(this.#groupId, stream, 0, before)
-    return [...this.#reader.range({ ...range, reverse: true, limit: 1 })][0]
+    return [...this.#reader.range({ reverse: true, limit: 1, ...range })][0]
   }
 
   /** Decodes an event and checks that it has the expected `place`, if one is given. */

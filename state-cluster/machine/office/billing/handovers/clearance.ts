@@ -61,12 +61,12 @@ export class Clearances {
       : judgeByEarlierRules(this.debts, purchase, this.hasHeldLots)
     const { holds, staffHold, unreleased, ...rest } = verdict
     const isLost = invoices.lost.has(id)
-    const facts = { ...rest, hold: isLost ? 'lost' : holds.find((one) => isPaymentHold(one)) } as const
+    const facts = { hold: isLost ? 'lost' : holds.find((one) => isPaymentHold(one)), ...rest } as const
 
-    if (invoices.isHandedOver(id)) return { ...facts, refusal: 'handed_over' }
-    if (isLost) return { ...facts, refusal: 'lost' }
-    if (staffHold !== undefined) return { ...facts, refusal: 'staff', holdReason: staffHold.reason }
-    return { ...facts, refusal: unreleased[0] }
+    if (invoices.isHandedOver(id)) return { refusal: 'handed_over', ...facts }
+    if (isLost) return { refusal: 'lost', ...facts }
+    if (staffHold !== undefined) return { refusal: 'staff', holdReason: staffHold.reason, ...facts }
+    return { refusal: unreleased[0], ...facts }
   }
 
   /** All that a release of the lot would lift now, the gravest first. */
@@ -131,7 +131,7 @@ export class Clearances {
     const { disputed, lost, shipping } = this.findTrouble(purchase.payerId)
     const isDisputed = disputed > 0 || this.farDisputes.some(({ isLost }) => !isLost)
     const { book } = this.debts
-    const holds = listMoneyHolds({ ...debt, book, purchase, isDisputed, hasUnpaidShipping: shipping > 0 })
+    const holds = listMoneyHolds({ book, purchase, isDisputed, hasUnpaidShipping: shipping > 0, ...debt })
     // Once the bank has decided, the lot's own debt is the better explanation.
     if (!isDisputed && this.hasLostDispute(purchase.payerId)) holds.push('disputed')
 

@@ -148,7 +148,7 @@ function lookAhead(book: Book, payerId: SubjectId): Outlook {
       const unpaid = spend([...prepayments, ...credits, deposit], payeeId, sumNextInvoice(lines))
       hasDebt ||= unpaid > 0
       if (account.payerId === payerId)
-        uninvoiced.push({ ...divideUnpaid(book, payerId, lines, unpaid), payeeId })
+        uninvoiced.push({ payeeId, ...divideUnpaid(book, payerId, lines, unpaid) })
     }
     if (account.payerId === payerId) depositNeeded = free - deposit.left
   }
@@ -179,7 +179,7 @@ export function findPosition(book: Book, payerId: SubjectId): PayerPosition {
   // Beside a debt, staff choose between applying and refunding that money, so no refund is promised.
   for (const payment of hasDebt ? [] : listUnapplied(book, payerId))
     position = addPositions(position, shareUnapplied(book, payment))
-  return { ...position, refunds, uninvoiced }
+  return { refunds, uninvoiced, ...position }
 }
 
 /** The part of a deposit that no debt of the payer needs, and no open dispute. deposits/due.ts says when it goes back. */

@@ -46,7 +46,6 @@ const viewShare = (share: Share) => ({ ...toShare(share), total: sumGross(share)
 export function viewLine(line: Line, credited = false, collectedAt?: number): LineView {
   const { id, price, quantity, tax, taxBasisPoints = 0, total, value } = line
   const shared = {
-    id,
     price,
     tax,
     taxBasisPoints,
@@ -57,6 +56,7 @@ export function viewLine(line: Line, credited = false, collectedAt?: number): Li
   }
   if (line.type === 'invoice_line_added')
     return {
+      id,
       ...shared,
       kind: line.kind,
       description: line.description,
@@ -71,6 +71,7 @@ export function viewLine(line: Line, credited = false, collectedAt?: number): Li
   const { auctionId, bookId, fee, premium, title: description } = line
   const lot = auctionId === bookId ? undefined : lotOfId(auctionId)?.number
   return {
+    id,
     ...shared,
     kind: 'lot' as const,
     description,
@@ -324,8 +325,10 @@ export function viewAccount(
     })
   const depositToRefund = findDepositToRefund(state, book, payerId)
   const unapplied = sumPayments(listUnapplied(book, payerId))
+  const { bidderId, ...payer } = viewPayer(book, payerId)
   return {
-    ...viewPayer(book, payerId),
+    bidderId,
+    ...payer,
     taxExempt: paddle?.isTaxExempt === true,
     ...(state.exemptions.find(payerId, book.header.sellerId)?.isExempt && { taxExemptLater: true }),
     stillBidding,
