@@ -67,23 +67,27 @@ print(asyncio.run(house.get("/")))`)
   expect(findFirstUses(ports)).toEqual([0, 1, 0])
 })
 
-test.runIf(here)("CLIENT50 an overdue bid's copy takes no connection that Python has kept", async () => {
-  const reads: ServerResponse[] = []
-  const port = await serve(({ method, socket }, response) => {
-    if (method === 'POST') {
-      const isKept = reads.some((read) => read.req.socket === socket)
-      if (!isKept) response.end('"accepted"')
-    } else if (reads.push(response) === 3) for (const read of reads) read.end('{}')
-  })
+test.runIf(here)(
+  'CLIENT50 each overdue bid gets a copy on a connection that Python has not kept',
+  async () => {
+    const reads: ServerResponse[] = []
+    const port = await serve(({ method, socket }, response) => {
+      if (method === 'POST') {
+        const isKept = reads.some((read) => read.req.socket === socket)
+        if (!isKept) response.end('"accepted"')
+      } else if (reads.push(response) === 3) for (const read of reads) read.end('{}')
+    })
 
-  const lines = await run(`
+    const lines = await run(`
 async def main():
     house = House("http://127.0.0.1:${port}")
     await asyncio.gather(*[house.get("/") for _ in range(3)])
-    print(await asyncio.wait_for(house.post("/bids", {}), 20))
+    bids = asyncio.gather(*[house.post("/bids", {}) for _ in range(2)])
+    print(*await asyncio.wait_for(bids, 20))
 asyncio.run(main())`)
-  expect(lines).toEqual(['accepted'])
-})
+    expect(lines).toEqual(['accepted accepted'])
+  },
+)
 
 test.runIf(here && hasOpenssl)('CLIENT14 Python reads a renewed certificate file again', async () => {
   const folder = temporaryFolder()
