@@ -192,38 +192,48 @@ const hasEvent = (order: Json, wanted: string): boolean =>
 export const confirmsAddress = ({ acts }: Episode, orderId: string): boolean =>
   acts.some(({ body, path }) => body.addressVersion !== undefined && path.includes(orderId))
 
-/** The addresses of the order's buyer since its packing began, or since staff last confirmed the address. */
-function listAddresses(
-  orderId: string,
-  episodes: readonly Episode[],
-): { buyerId: string; address: string | undefined }[] {
-  const isPacked = (view: View): boolean =>
-    hasEvent(view.findOrder(orderId), 'OrderPrepared') ||
-    view.providerCalls.some((call) => call.orderId === orderId && call.want === 'preparing')
+const isPacked = (view: View, orderId: string): boolean =>
+  hasEvent(view.findOrder(orderId), 'OrderPrepared') ||
+  view.providerCalls.some((call) => call.orderId === orderId && call.want === 'preparing')
+
+/** The views since the order's packing began, or since staff last confirmed its address. */
+function listPackedViews(orderId: string, episodes: readonly Episode[]): View[] {
   // Staff can print a slip as soon as the order waits for them.
   const isReady = (view: View): boolean => {
     const order = view.findOrder(orderId)
     return order?.waitsForStaff === true && order.waitsFor === 'packing'
   }
-  const begun = episodes.findIndex(({ after }) => isPacked(after) || isReady(after))
+  const begun = episodes.findIndex(({ after }) => isPacked(after, orderId) || isReady(after))
   const confirmed = episodes.findLastIndex((one) => confirmsAddress(one, orderId))
+  return begun < 0 ? [] : episodes.slice(Math.max(begun, confirmed)).map(({ after }) => after)
+}
 
-  const views = begun < 0 ? [] : episodes.slice(Math.max(begun, confirmed)).map(({ after }) => after)
-  const entries = views.flatMap((view) => {
+/** The addresses of the order's buyer in those views. */
+function listAddresses(
+  orderId: string,
+  episodes: readonly Episode[],
+): { buyerId: string; address: string | undefined }[] {
+  const entries = listPackedViews(orderId, episodes).flatMap((view) => {
     const buyerId = view.findOrder(orderId)?.buyerId
     const person = view.people[buyerId]
     // An erasure keeps the address for the parcel.
     return person === undefined ? [] : { view, buyerId, address: person.postalAddress }
   })
   // A first address needs no confirmation if it comes before the mark.
-  return dropWhile(entries, ({ address, view }) => address === undefined && !isPacked(view)).map(
+  return dropWhile(entries, ({ address, view }) => address === undefined && !isPacked(view, orderId)).map(
     ({ address, buyerId }) => ({ buyerId, address }),
   )
 }
 
-/** Whether the order has had more than one address or buyer's record since it was packed. */
-export const hasMoved = (scene: Scene, { id }: Json): boolean =>
-  listAddresses(id, listEpisodes(scene, 'after')).some((one, _, [first]) => !isEqual(one, first))
+/** Whether the order has had more than one address or buyer's record since it was packed. An erased buyer's record counts too. */
+export function hasMoved(scene: Scene, { id }: Json): boolean {
+  const episodes = listEpisodes(scene, 'after')
+  const buyerIds = listPackedViews(id, episodes)
+    .filter((view) => isPacked(view, id))
+    .flatMap((view) => view.findOrder(id)?.buyerId ?? [])
+  const hasOtherAddress = listAddresses(id, episodes).some((one, _, [first]) => !isEqual(one, first))
+  return hasOtherAddress || new Set(buyerIds).size > 1
+}
 
 /** The lot's purchase at one moment. */
 const findLiveAt = (scene: Scene, view: View, purchase: Json): Json =>
