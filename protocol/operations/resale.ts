@@ -170,7 +170,8 @@ export const resaleOperations = {
   listBelowReserve: {
     method: 'GET',
     path: '/sales/:id/below-reserve',
-    summary: 'Lists the open and unsold lots whose top bid is below the reserve, with their top bidders',
+    summary:
+      'Lists the lots that can still be sold and whose top bid is below the reserve, with their top bidders',
     allow: staff,
     resource: 'sale-book',
     permission: 'purchases.correct',

@@ -6,7 +6,8 @@ import type { SaleView } from '../stories/view.ts'
 import { isLive, type Scene } from './episode.ts'
 import { check, type Verdict } from './verdicts.ts'
 
-const isRunning = ({ status }: Json): boolean => status === 'open' || status === 'paused'
+/** A lot that has yet to open can have advance bids. */
+const isUndecided = ({ status }: Json): boolean => ['scheduled', 'open', 'paused'].includes(status)
 
 const hasLowBid = ({ price, reserve }: Json): boolean => reserve === 'not_met' && price !== null
 
@@ -16,7 +17,10 @@ function* checkListed(scene: Scene, sale: SaleView, entry: Json): Generator<Verd
   const isSold = sale.purchases.some((one) => one.auctionId === id && isLive(one) && one.via !== 'second_one')
   yield check(
     'a lot that is listed below its reserve can still be sold',
-    hasLowBid(lot) && (isRunning(lot) || lot.status === 'passed') && !isSold && lot.relistedAs === undefined,
+    hasLowBid(lot) &&
+      (isUndecided(lot) || lot.status === 'passed') &&
+      !isSold &&
+      lot.relistedAs === undefined,
     `${id} is ${lot.status} with its reserve ${lot.reserve}, sold: ${isSold}, relisted as ${lot.relistedAs}`,
   )
 
@@ -44,8 +48,8 @@ export async function* belowReserveIsTrue(scene: Scene): AsyncGenerator<Verdict>
 
     // Staff may since have returned or moved a lot that was passed earlier, which its view does not show.
     const isJustPassed = ({ id, status }: Json): boolean =>
-      status === 'passed' && isRunning(before.findLot(id) ?? {})
-    for (const lot of sale.lots.filter((one) => hasLowBid(one) && (isRunning(one) || isJustPassed(one))))
+      status === 'passed' && isUndecided(before.findLot(id) ?? {})
+    for (const lot of sale.lots.filter((one) => hasLowBid(one) && (isUndecided(one) || isJustPassed(one))))
       yield check(
         'a lot whose top bid is below its reserve is listed',
         listed.some((entry: Json) => `${sale.id}:${entry.lot}` === lot.id),

@@ -420,7 +420,7 @@ class Api:
         return cast(models.ListUnderbidsResponse, await self._house.request("GET", path_of("sales", id, "underbids"), result="json"))
 
     async def list_below_reserve(self, id: str) -> models.BelowReserveBody:
-        """Lists the open and unsold lots whose top bid is below the reserve, with their top bidders."""
+        """Lists the lots that can still be sold and whose top bid is below the reserve, with their top bidders."""
         return cast(models.BelowReserveBody, await self._house.request("GET", path_of("sales", id, "below-reserve"), result="json"))
 
     async def list_sale_offers(self, id: str) -> models.PurchaseOffersBody:
