@@ -228,7 +228,7 @@ test.runIf(here)(
     const body = '<svg xmlns="http://www.w3.org/2000/svg" width="40" height="30"/>'
     await tab.route('https://images.example/*', (route) => route.fulfill({ contentType, body }))
     await tab.goto(house.url)
-    await tab.getByRole('link', { name: 'All sales and results' }).click()
+    await tab.getByRole('main').getByRole('link', { name: 'All sales and results' }).click()
     await tab.getByRole('heading', { name: 'Clocks' }).click()
     const front = tab.locator('.front')
     await front.getByRole('link', { name: 'Globe 1' }).waitFor()

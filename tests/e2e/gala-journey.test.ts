@@ -25,6 +25,7 @@ import {
   Journey,
   localNetworkHost,
   nextWeek,
+  openAllSales,
   openFold,
   openOfficeTab,
   openPerson,
@@ -159,7 +160,7 @@ describe
     }
 
     async function openCatalogue(page: Page): Promise<void> {
-      await findLink(page, 'All sales and results').click()
+      await openAllSales(page)
       await findLink(page, new RegExp(saleTitle)).click()
     }
 

@@ -30,6 +30,7 @@ import {
   findLink,
   installMartillo,
   Journey,
+  openAllSales,
   toPhotoFile,
   toStripeSettings,
   waitForText,
@@ -165,7 +166,7 @@ describe.runIf(canRun)('three members', () => {
   }
 
   async function openLot(page: Page, title: string): Promise<void> {
-    await findLink(page, 'All sales and results').click()
+    await openAllSales(page)
     await findLink(page, /Spring gala/).click()
     await findLink(page.getByRole('main'), new RegExp(title)).click()
     await page.getByRole('heading', { name: title }).waitFor()

@@ -17,6 +17,7 @@ import {
   installMartillo,
   Journey,
   nextWeek,
+  openAllSales,
   openFold,
   openMore,
   openOfficeTab,
@@ -291,7 +292,7 @@ describe.runIf(hasChromium())('saleroom', () => {
     await bidder.getByLabel('Code').fill(/\b\d{6,8}\b/.exec((await mail.next(online.email)).text)?.[0] ?? '')
     await findButton(bidder, 'Confirm').click()
     await waitForText(bidder, 'Your e-mail address is confirmed.')
-    await findLink(bidder, 'All sales and results').click()
+    await openAllSales(bidder)
     await findLink(bidder, new RegExp(saleTitle)).click()
     await findButton(bidder, /paddle/).click()
     await findLink(bidder, 'Save a card').waitFor()

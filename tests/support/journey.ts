@@ -30,6 +30,9 @@ export const findButton = (within: Page | Locator, name: string | RegExp): Locat
   within.getByRole('button', { name, exact: true })
 export const findLink = (within: Page | Locator, name: string | RegExp): Locator =>
   within.getByRole('link', { name, exact: true }).first()
+/** The home page hides the footer's copy of this link once it has loaded, and a real click would go on waiting for that copy. */
+export const openAllSales = (page: Page): Promise<void> =>
+  findLink(page, 'All sales and results').dispatchEvent('click')
 export const findPanel = (page: Page, name: string): Locator =>
   page.getByRole('region', { name, exact: true })
 export const waitForText = (within: Page | Locator, text: string | RegExp): Promise<void> =>
