@@ -82,9 +82,10 @@ async function* checkPermissions(scene: Scene): AsyncGenerator<Verdict> {
 const isForbidden = ({ code }: Partial<Refusal>): boolean =>
   /^(not_the_seller|role_missing):|has not chosen to hear from/.test(code ?? '')
 
-/** Some fields need a further permission, which the refusal then names. */
+/** Some fields need a further permission, which the refusal then names. So does linking a record that is in use (RECORD2). */
 function namesOtherPermission({ code = '' }: Partial<Refusal>, due: readonly string[]): boolean {
-  return difference(code.match(/\b[a-z]+\.[a-z-]+\b/g) ?? [], due).length > 0
+  const named = code.includes('accounts is in use') ? ['payments.record'] : code.match(/\b[a-z]+\.[a-z-]+\b/g)
+  return difference(named ?? [], due).length > 0
 }
 
 async function* checkRequests(scene: Scene, names: readonly Name[]): AsyncGenerator<Verdict> {
