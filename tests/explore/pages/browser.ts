@@ -11,6 +11,8 @@ import { type Mishap, Network } from './network.ts'
 import { PageWindow } from './window.ts'
 
 const identityKey = 'martillo.identity'
+/** A device that has shown a win on a lot's page or in the bid bar shows no notice of it later (TAP15). */
+const dismissalsPrefix = 'martillo.dismissed:'
 const loadTimeoutMs = 60_000
 /** A page may show one thing first, and correct it with a later response. */
 const correctionTimeoutMs = 10_000
@@ -53,13 +55,18 @@ export class Browser {
     return await this.#start(hash, tab)
   }
 
-  /** Opens a page for the same person as `like`, whose token may have been renewed. `token` counts if that tab has been signed out. */
+  /**
+   * Opens a page with the dismissed notices and the identity of `like`, whose token may have been renewed.
+   * `token` counts if that tab has been signed out.
+   */
   openCopy(hash: string, token: string | undefined, like: PageWindow): Promise<PageWindow> {
     const identity = like.localStorage.getItem(identityKey)
     if (identity === null) return this.open(hash, token)
 
     const tab = new PageWindow(this.#html, hash, new Network(this.#server, undefined))
     tab.localStorage.setItem(identityKey, identity)
+    for (const [key, value] of like.localStorage)
+      if (key.startsWith(dismissalsPrefix)) tab.localStorage.setItem(key, value)
     return this.#start(hash, tab)
   }
 

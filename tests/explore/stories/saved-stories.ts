@@ -95,6 +95,16 @@ export const open = (address: string, reader: Reader, sale = 'gala', mishap?: Mi
 const disconnect = (reader: Reader) => ({ name: 'page', page: { act: 'disconnect', reader } }) as const
 export const compare = { name: 'page', page: { act: 'compare' } } as const
 
+/** Ann's bid bar takes the place of the notice of her win. The close removes the bar, and her device shows no late notice. */
+const winUnderBidBar = writeStory([
+  { name: 'payDeposit', sale: 'spring' },
+  { name: 'win', sale: 'spring' },
+  open('#/sale/ID', 'ann', 'spring'),
+  compare,
+  { name: 'returnDeposits', sale: 'spring' },
+  compare,
+])
+
 const mishaps = [undefined, 'fail', 'delay'] as const
 
 /** Sockets drop early, because a reconnect would hide a change that a page had missed. */
@@ -262,6 +272,11 @@ export const savedStories: readonly SavedStory[] = [
       'somebody who was told that they are outbid does not lead',
       'a lot that is announced as coming up has not ended',
     ],
+  },
+  {
+    title: 'a win under the bid bar',
+    moves: winUnderBidBar,
+    rules: ['the open page #/sale/ID equals a fresh one'],
   },
   { title: 'written bids beside advance bids', moves: waitingBook, rules: Object.values(bookRules) },
   { title: 'notices of matching lots', moves: noticesOfMatches, rules: Object.values(interestRules) },
