@@ -71,7 +71,7 @@ const tools = {
 const ownPackages = {
   'bench:report': 'echarts@6.1.0',
   docs: 'vitepress@1.6.4',
-  'web:lighthouse': 'lighthouse@12.8.2',
+  'web:lighthouse': 'lighthouse@13.9.1',
 }
 
 /** Exits if the program fails. */

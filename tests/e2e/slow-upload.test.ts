@@ -44,12 +44,13 @@ test('PICTURE7 a photo that keeps moving is sent once, however long it takes', a
   const raw = { width: 300, height: 300, channels: 3 } as const
   await sharp(randomBytes(300 * 300 * 3), { raw }).toFile(join(folder, 'photos', '1.png'))
   writeFileSync(join(folder, 'lots.csv'), 'Lot,Title,Starting bid\n1,A lamp,10\n')
-  writeFileSync(join(folder, 'hurry.cjs'), hurry)
+  const hurryFile = join(folder, 'hurry.cjs')
+  writeFileSync(hurryFile, hurry)
 
   const url = `http://127.0.0.1:${(line.address() as AddressInfo).port}`
   const command = ['sale', 'import', id, 'lots.csv', '--pictures', 'photos', '--url', url, '--token', token]
   const env = { ...process.env, XDG_CONFIG_HOME: folder }
-  const child = spawn(process.execPath, ['--require', './hurry.cjs', builtMain(), ...command], {
+  const child = spawn(process.execPath, ['--require', hurryFile, builtMain(), ...command], {
     cwd: folder,
     env,
   })
