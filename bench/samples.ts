@@ -121,7 +121,7 @@ export class Samples {
    * being reused.
    */
   async #diskAtRest(): Promise<void> {
-    for (let quiet = 0; quiet < quietPolls; ) {
+    for (let quiet = 0; quiet < quietPolls;) {
       await sleep(quietPollMs)
       quiet = this.#cluster.load().disk.backlog === 0 ? quiet + 1 : 0
     }

@@ -319,7 +319,7 @@ export class Monitor {
     // One command moves a limited amount of work, so repeat it until none is left.
     let auctions = 0
     let outboxEntries = 0
-    for (let more = true; more && token !== undefined && !this.#isStopped; ) {
+    for (let more = true; more && token !== undefined && !this.#isStopped;) {
       const reply = await cluster.propose(groupId, { type: 'reassign', monitorId, token, serverId, epoch })
       if (!reply.ok || reply.type !== 'reassigned') {
         // Another monitor has taken over, or the server has come back. The next sweep finds out which.

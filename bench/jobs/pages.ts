@@ -98,7 +98,7 @@ async function readList(api: Api, path: string, field: string, count: number, to
 
 async function readAllLots({ api, sale }: Scene, list: 'lots' | 'catalogue'): Promise<void> {
   let count = 0
-  for (let after: string | undefined = ''; after !== undefined; ) {
+  for (let after: string | undefined = ''; after !== undefined;) {
     const path: string = `/sales/${sale.id}/${list}?limit=1000${after && `&after=${after}`}`
     const page = await api.send<{ lots: readonly object[]; next?: string }>(path)
     count += page.lots.length

@@ -53,7 +53,7 @@ async function searchPast(get: Get, filter: string): Promise<void> {
 async function readMyBids(get: Get): Promise<void> {
   await getAll(get, '/bids?limit=1000', `${own}/bills?settled=2`, `${own}/offers`, `${own}/invoices?recent=5`)
   let after = ''
-  for (let left = 20; left > 0; ) {
+  for (let left = 20; left > 0;) {
     const { auctions, next } = await get<AuctionsBody>(`/bids?status=ended&limit=${left}&after=${after}`)
     if (next === undefined) return
     left -= auctions.length
@@ -68,7 +68,7 @@ async function readOfficeHome(get: Get): Promise<void> {
   let items = 0
   let pagesLeft = 10
   for (const ended of ['', 'true'])
-    for (let after: string | undefined = ''; after !== undefined && items < 50 && pagesLeft-- > 0; ) {
+    for (let after: string | undefined = ''; after !== undefined && items < 50 && pagesLeft-- > 0;) {
       const page: SingleItemsBody = await get(`/single-items?ended=${ended}&after=${after}`)
       items += page.items.length
       after = page.next

@@ -138,7 +138,7 @@ async function pickWinsAfter(
   if (end !== -1) return latestFirst.slice(0, end)
 
   const wonSince = new Set<string>()
-  for (let next = after; ; ) {
+  for (let next = after; ;) {
     const page = await http.stream('account', { after: next, limit: pageLimitMax, type: 'won' })
     for (const { event } of page.events) if (event.type === 'won') wonSince.add(event.auctionId)
     if (page.isEnd) return latestFirst.filter(({ id }) => wonSince.has(id))
@@ -175,7 +175,7 @@ async function printWinEvents(
   io: Io,
 ): Promise<string | undefined> {
   let next = after
-  for (let left = limit; left > 0; ) {
+  for (let left = limit; left > 0;) {
     const page = await http.stream('account', {
       after: next,
       limit: Math.min(pageLimitMax, left),

@@ -61,7 +61,7 @@ async function findDefaultSession(
 export async function readWholeAccount(http: HouseHttp, marketId: string): Promise<AccountBody> {
   const { next: firstNext, ...account } = await http.account(marketId, { limit: pageLimitMax })
   const orders = [...account.orders]
-  for (let after = firstNext; after !== undefined; ) {
+  for (let after = firstNext; after !== undefined;) {
     const page = await http.account(marketId, { after, limit: pageLimitMax })
     orders.push(...page.orders)
     after = page.next

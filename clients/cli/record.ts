@@ -67,7 +67,7 @@ async function record(target: Target, saleId: SaleId, options: TableOutputOption
 
 async function rowsOf(http: HouseHttp, lot: AuctionView) {
   const standing: BidEntry[] = []
-  for (let after: number | undefined = 0; after !== undefined; ) {
+  for (let after: number | undefined = 0; after !== undefined;) {
     const page = await http.bids(lot.id, { after, limit })
     // After a retraction the next bid has the same `bidCount`, so it overwrites the retracted bid.
     for (const bid of page.bids) standing[bid.bidCount - 1] = bid

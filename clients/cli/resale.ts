@@ -191,7 +191,7 @@ type Bought = Purchases['purchases'][number]
 /** The purchase that a command is about. With `mayBeVoid`, the latest voided one counts if none is live. */
 async function findPurchase({ http, options }: Session, id: string, mayBeVoid = false): Promise<Bought> {
   const purchases: Bought[] = []
-  for (let page: { readonly after?: string } | undefined = {}; page !== undefined; ) {
+  for (let page: { readonly after?: string } | undefined = {}; page !== undefined;) {
     const read: Purchases = await listAuctionPurchases(http, readAuctionId(id), { ...page, include: 'void' })
     purchases.push(...read.purchases)
     page = read.next === undefined ? undefined : { after: read.next }

@@ -109,7 +109,7 @@ function purchasesText(purchases: readonly PurchaseBody[], currency: string): st
 
 async function readPaddles(http: HouseHttp, saleId: SaleId): Promise<PaddleBody[]> {
   const paddles: PaddleBody[] = []
-  for (let after: number | undefined = 0; after !== undefined; ) {
+  for (let after: number | undefined = 0; after !== undefined;) {
     const page = await http.paddles(saleId, { after, limit: 1_000 })
     paddles.push(...page.paddles)
     after = page.next

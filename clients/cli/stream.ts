@@ -57,7 +57,7 @@ async function stream(target: Target, name: string, options: StreamOptions, io: 
     await follow(target, { name, token, after, printer }, io)
     return
   }
-  for (let isEnd = false; !isEnd && !io.signal.aborted; ) {
+  for (let isEnd = false; !isEnd && !io.signal.aborted;) {
     const page = await target.http(token).stream(name, { after, limit: 1000 })
     if (page.removedUntil !== undefined) noteRemoved(io, page.removedUntil)
     for (const { cursor, event } of page.events) await printer.print(cursor, event)

@@ -108,7 +108,7 @@ const listPrices = (steps: readonly Step[]): number[] =>
 async function readBook(bookId: string): Promise<{ accepted: number[]; resting: number[] }> {
   const marketId = marketOf(bookId)
   const accepted: number[] = []
-  for (let query = 'from=0', isEnd = false; !isEnd; ) {
+  for (let query = 'from=0', isEnd = false; !isEnd;) {
     const { body } = await house.ask(`/streams/account?limit=100&${query}`, { token })
     for (const { event } of body['events'] as { event: { type: string; bookId: string; price: number } }[])
       if (event.type === 'order_accepted' && marketOf(event.bookId) === marketId) accepted.push(event.price)

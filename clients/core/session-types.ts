@@ -185,12 +185,7 @@ export type OrderRequest = {
   [Type in OrderFrameType]: Omit<ClientFrameOf<Type>, 'id'>
 }[OrderFrameType]
 type OrderFrameType =
-  | 'place_order'
-  | 'replace_order'
-  | 'cancel_order'
-  | 'cancel_orders'
-  | 'batch_orders'
-  | 'open_session'
+  'place_order' | 'replace_order' | 'cancel_order' | 'cancel_orders' | 'batch_orders' | 'open_session'
 
 /** The server's response to an `OrderRequest`. A rejection has the type `order_rejected`. */
 export type OrderOutcome = ServerFrameOf<

@@ -154,7 +154,7 @@ function fieldsOf(body: Buffer): FixMessage['fields'] | undefined {
   const fields: [number, string][] = []
   let dataTag: number | undefined
   let dataBytes = 0
-  for (let at = 0; at < body.length; ) {
+  for (let at = 0; at < body.length;) {
     const equals = body.indexOf(0x3d, at)
     const name = equals === -1 ? '' : body.toString('latin1', at, equals)
     // Zero and negative tags are well framed. They get a Reject later.

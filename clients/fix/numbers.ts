@@ -60,7 +60,7 @@ export class Numbers {
   }
 
   #pass(): void {
-    for (let block = this.#own[this.#at]; block !== undefined && block[0] <= this.#next; ) {
+    for (let block = this.#own[this.#at]; block !== undefined && block[0] <= this.#next;) {
       this.#next = Math.max(this.#next, block[1])
       this.#at += 1
       block = this.#own[this.#at]

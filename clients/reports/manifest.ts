@@ -65,7 +65,7 @@ export async function digestOf(destination: Destination): Promise<Digest | undef
   let bytes = 0
   for await (const chunk of chunks) {
     whole.update(chunk)
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       const piece = chunk.subarray(at, at + partBytes - (bytes % partBytes))
       part.update(piece)
       at += piece.length

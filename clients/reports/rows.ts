@@ -146,7 +146,7 @@ async function* pagesOf(
     page.catch(() => undefined)
     return page
   }
-  for (let cursor = first, coming = ask(first); ; ) {
+  for (let cursor = first, coming = ask(first); ;) {
     const page = await coming
     if (!pageSchema.safeParse(page).success || (page.next ?? null) === cursor)
       throw badData('a malformed page')

@@ -158,7 +158,7 @@ async function writeParts(job: Job, progress: Progress, writing: Writing): Promi
     for await (const chunk of chunksOf(job, read, mark, notes)) {
       mark = chunk.start
       rows = chunk.rows
-      for (let rest = chunk.bytes.subarray(offset() - mark.offset); rest.length > 0; ) {
+      for (let rest = chunk.bytes.subarray(offset() - mark.offset); rest.length > 0;) {
         const piece = rest.subarray(0, partBytes - filled)
         buffer.set(piece, filled)
         filled += piece.length

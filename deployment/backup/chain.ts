@@ -29,7 +29,7 @@ function* walkBack(
   head: string | undefined,
 ): Generator<Required<TimedObject>> {
   const byId = new Map(segments.map((one) => [one.link?.id, one]))
-  for (let one = head === undefined ? undefined : byId.get(head); one?.link !== undefined; ) {
+  for (let one = head === undefined ? undefined : byId.get(head); one?.link !== undefined;) {
     byId.delete(one.link.id)
     yield { ...one, link: one.link }
     one = byId.get(one.link.previous)

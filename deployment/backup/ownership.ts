@@ -88,7 +88,7 @@ export async function isAnyRunning(
   const probes = [...before.keys()].map((prefix) => `${prefix}/${probeName}`)
   try {
     for (const key of probes) await store.put(key, streamOf(Buffer.from('\n')), signal)
-    for (const untilMs = clock.monotonicMs() + waitMs; before.size > 0 && clock.monotonicMs() < untilMs; ) {
+    for (const untilMs = clock.monotonicMs() + waitMs; before.size > 0 && clock.monotonicMs() < untilMs;) {
       await sleep(clock, waitMs / 30, signal)
       signal.throwIfAborted()
       for (const [prefix, seen] of before) {

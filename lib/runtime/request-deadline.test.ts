@@ -29,7 +29,7 @@ test('SERVICE6 a large download may take many timeouts while it moves, and fails
   const { received, sent } = await startDownload()
   async function receive(bytes: number): Promise<void> {
     sent.write(Buffer.alloc(bytes))
-    for (let left = bytes; left > 0; ) {
+    for (let left = bytes; left > 0;) {
       const chunk: Buffer | null = received.read()
       if (chunk === null) await once(received, 'readable')
       else left -= chunk.length

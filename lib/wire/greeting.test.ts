@@ -42,7 +42,7 @@ class Side {
 function meet(dialler: Side, acceptor: Side): { dialler: GreetingStep; acceptor: GreetingStep } {
   const ends: { dialler: GreetingStep; acceptor: GreetingStep } = { dialler: undefined, acceptor: undefined }
   const heard = { dialler: 0, acceptor: 0 }
-  for (let moved = true; moved; ) {
+  for (let moved = true; moved;) {
     moved = false
     for (const [from, to, key] of [
       [dialler, acceptor, 'acceptor'],

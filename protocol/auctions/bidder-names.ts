@@ -7,8 +7,7 @@
  */
 
 export type BidderName =
-  | { readonly kind: 'bidder' | 'paddle'; readonly number: number }
-  | { readonly kind: 'room' | 'telephone' }
+  { readonly kind: 'bidder' | 'paddle'; readonly number: number } | { readonly kind: 'room' | 'telephone' }
 
 export function readBidderName(name: string): BidderName {
   if (name === 'room' || name === 'telephone') return { kind: name }

@@ -6,7 +6,7 @@ export const cardsMax = 24
 
 export function writeLotRanges(numbers: readonly string[]): string {
   const ranges: string[] = []
-  for (let at = 0; at < numbers.length; ) {
+  for (let at = 0; at < numbers.length;) {
     const first = numbers[at++] as string
     const { prefix, serial } = splitLotNumber(first)
     let last = serial

@@ -18,8 +18,7 @@ export const postalAddressLengthMax = 500
 const localPartLength = 64
 
 export type Normalised =
-  | { readonly ok: true; readonly value: string }
-  | { readonly ok: false; readonly fault: string }
+  { readonly ok: true; readonly value: string } | { readonly ok: false; readonly fault: string }
 
 const accept = (value: string): Normalised => ({ ok: true, value })
 const refuse = (fault: string): Normalised => ({ ok: false, fault })

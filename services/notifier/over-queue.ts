@@ -133,7 +133,7 @@ async function reopenQueue(
   const backoff = new Backoff(reopenLimits, random)
   let loggedReason: string | undefined
 
-  for (let error = firstError; ; ) {
+  for (let error = firstError; ;) {
     if (String(error) !== loggedReason)
       logger.warn('notification_queue_failed', {
         queueUrl,

@@ -255,7 +255,7 @@ export class Outbox implements OutboxPort {
     const kept: OutboxRecord[] = []
     let { head } = queue
     let at = 0
-    for (; head < records.length && at < positions.length; ) {
+    for (; head < records.length && at < positions.length;) {
       const record = records[head] as OutboxRecord
       const position = positions[at] as number
       if (position < record.number) at++

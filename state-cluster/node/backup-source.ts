@@ -84,7 +84,7 @@ export class BackupSource {
 
   async #openAtCut(beginCut: BackupSource['beginCut']): Promise<BackupView> {
     const { groups, replicas, timing } = this.#host
-    for (const untilMs = timing.clock.monotonicMs() + cutWaitMs; timing.clock.monotonicMs() < untilMs; ) {
+    for (const untilMs = timing.clock.monotonicMs() + cutWaitMs; timing.clock.monotonicMs() < untilMs;) {
       for (const replica of replicas) await replica.checkpointed()
       if (groups.length === 1) return { view: this.#host.view(), tail: [] }
       const isCut = await beginCut()

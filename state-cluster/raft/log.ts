@@ -262,7 +262,7 @@ export class RaftLog {
 
   /** Hands the entries lo ≤ index < hi to `visit`, in pages of `pageSize` bytes, until it returns false. */
   scan(lo: number, hi: number, pageSize: number, visit: (page: readonly Entry[]) => boolean): void {
-    for (let from = lo; from < hi; ) {
+    for (let from = lo; from < hi;) {
       const page = this.slice(from, hi, pageSize)
       if (page === null || page.length === 0) fail('entries to scan are there', { lo, hi, from })
       if (!visit(page)) return

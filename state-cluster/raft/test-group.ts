@@ -91,7 +91,7 @@ export class TestGroup {
 
   /** Handles the Readys and delivers the messages of all nodes until there are none left. */
   settle(): void {
-    for (let isBusy = true; isBusy; ) {
+    for (let isBusy = true; isBusy;) {
       isBusy = false
       for (const { id, node } of this.members.values()) {
         if (!node.hasReady()) continue

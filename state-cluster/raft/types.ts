@@ -151,10 +151,7 @@ export interface Ready {
 }
 
 export type ConfChangeType =
-  | 'ConfChangeAddNode'
-  | 'ConfChangeRemoveNode'
-  | 'ConfChangeUpdateNode'
-  | 'ConfChangeAddLearnerNode'
+  'ConfChangeAddNode' | 'ConfChangeRemoveNode' | 'ConfChangeUpdateNode' | 'ConfChangeAddLearnerNode'
 
 export type ConfChangeTransition =
   /** Uses a joint configuration only if more than one voter changes, and then leaves it automatically. */

@@ -80,7 +80,7 @@ export const nameIncident = (groupId: GroupId, index: number, position: number):
 export async function contain(options: ContainmentOptions, failed: Entry): Promise<Contained> {
   const setAside: SetAsideCommand[] = []
   let failure: EntryError | undefined
-  for (let entry = failed; ; ) {
+  for (let entry = failed; ;) {
     const trial = await tryEntry(options, entry)
     if (!(trial instanceof EntryError)) return { ...trial, entry, setAside, failure }
     failure ??= trial

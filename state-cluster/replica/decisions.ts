@@ -48,7 +48,7 @@ export class PendingDecisions {
   #all: readonly LoggedDecision[] = []
 
   constructor(log: Pick<DiskLog, 'entries' | 'lastIndex'>, appliedIndex: number) {
-    for (let next = appliedIndex + 1; next <= log.lastIndex(); ) {
+    for (let next = appliedIndex + 1; next <= log.lastIndex();) {
       const entries = log.entries(next, log.lastIndex() + 1, scanBytes)
       this.noteAppended(entries)
       next += entries.length

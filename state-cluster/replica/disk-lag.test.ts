@@ -16,7 +16,7 @@ class Leader {
     { ownMs, majorityMs, writeMs = ownMs }: { ownMs: number; majorityMs: number; writeMs?: number },
   ) {
     const attempts: number[] = []
-    for (let nowMs = 0; nowMs < forMs; ) {
+    for (let nowMs = 0; nowMs < forMs;) {
       const lastIndex = ++this.#index
       for (let ageMs = 0; ageMs <= Math.max(ownMs, majorityMs) && nowMs < forMs; ageMs += tickMs) {
         const reach = (afterMs: number) => (ageMs >= afterMs ? lastIndex : lastIndex - 1)

@@ -74,7 +74,7 @@ export class HistoryRemoval {
   }
 
   *#removing(applied: AppliedState, upTo: number): Generator<readonly StoreWrite[]> {
-    for (let after = 0; ; ) {
+    for (let after = 0; ;) {
       const page = applied.history.after(ended, { after, upTo, limit: endedAtOnce })
       for (const { event, position } of page) {
         if (event.type === 'auction_ended') yield* this.#removingAuction(applied, event.auctionId, upTo)

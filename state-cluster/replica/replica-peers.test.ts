@@ -205,7 +205,7 @@ describe('snapshots between replicas', () => {
       let node = await bench.reopen(3, away.disk)
       for (let crash = 0; crash < 4; crash++) {
         // Until the first rows are there, or all is over; then a few steps on.
-        for (let ticks = 0; ticks < 100 && !hasRows(node, incomingRange(groupId)); ) {
+        for (let ticks = 0; ticks < 100 && !hasRows(node, incomingRange(groupId));) {
           if (await bench.step()) continue
           bench.clock.advance(25)
           ticks += 1

@@ -392,7 +392,7 @@ describe('disk log', () => {
     const { store, log } = await makeLog(0, empty, 10_000)
     let last = 0
     const add = async (count: number): Promise<void> => {
-      for (const end = last + count; last < end; )
+      for (const end = last + count; last < end;)
         await append(store, log, { entries: [entry(++last, 1, 100)], commit: 0 })
       log.checkpointed({ index: last, term: 1, confState: empty.confState })
     }

@@ -21,11 +21,11 @@ export function* removalsAfter(
 ): Generator<readonly StoreWrite[]> {
   const all = eventsRange(groupId)
   let writes: StoreWrite[] = []
-  for (let { from } = all; ; ) {
+  for (let { from } = all; ;) {
     const [first] = [...reader.range({ ...all, from, limit: 1 })]
     if (first === undefined) break
     const range = streamRange(groupId, streamOfBlockKey(first.key))
-    for (let { to } = range; ; ) {
+    for (let { to } = range; ;) {
       const [last] = [...reader.range({ ...range, to, reverse: true, limit: 1 })]
       if (last === undefined) break
       const value = blockUpTo(last.key, last.value, position)

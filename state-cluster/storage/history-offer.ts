@@ -63,7 +63,7 @@ export async function* offersOf(
 ): AsyncGenerator<readonly Offered[]> {
   const all = eventsAfter(groupId, after)
   let page: Offered[] = []
-  for (let { from } = all; ; ) {
+  for (let { from } = all; ;) {
     const [first] = [...reader.range({ ...all, from, limit: 1 })]
     if (first === undefined) break
     const stream = streamOfBlockKey(first.key)

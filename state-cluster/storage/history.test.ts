@@ -310,7 +310,7 @@ describe('history', () => {
           await one.store.commit([...one.history.freeze().writes])
           let seq = 0
           for (const count of counts) {
-            for (const to = seq + count; seq < to; ) other.history.add(eventAt(++seq), seq)
+            for (const to = seq + count; seq < to;) other.history.add(eventAt(++seq), seq)
             await other.store.commit([...other.history.freeze().writes])
             other.history.thaw()
           }

@@ -519,7 +519,7 @@ function placedAt<Event>({ events, positions }: Run<Event>, at: number): Placed<
 /** Returns the index of the first position greater than `after`. */
 function firstAfter(positions: readonly number[], after: number): number {
   let low = 0
-  for (let high = positions.length; low < high; ) {
+  for (let high = positions.length; low < high;) {
     const middle = (low + high) >>> 1
     if ((positions[middle] as number) > after) high = middle
     else low = middle + 1

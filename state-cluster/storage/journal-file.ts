@@ -107,7 +107,7 @@ export interface PlacedWrite extends StoreWrite {
 
 function* writesIn(file: Buffer, { at: begin, length }: FoundRecord): Generator<PlacedWrite> {
   const end = begin + length
-  for (let at = begin + recordHeadBytes; at < end; ) {
+  for (let at = begin + recordHeadBytes; at < end;) {
     const valueAt = at + 2 + file.readUInt16BE(at) + 4
     const key = file.subarray(at + 2, valueAt - 4)
     const valueLength = file.readUInt32BE(valueAt - 4)

@@ -404,7 +404,7 @@ function rowOf(name: string, number: number, places: Places<JournalFile>): Store
 
 function valueAt({ file, at, length }: Place<JournalFile>): Uint8Array {
   const value = new Uint8Array(length)
-  for (let done = 0; done < length; ) {
+  for (let done = 0; done < length;) {
     const count = readSync(file.handle, value, done, length - done, at + done)
     if (count === 0) throw new StoreError('corrupt', `${nameOf(file.number)} is cut short`)
     done += count
@@ -414,7 +414,7 @@ function valueAt({ file, at, length }: Place<JournalFile>): Uint8Array {
 
 /** Resolves when the bytes are durable. */
 async function writeAll(handle: number, bytes: Buffer, at: number): Promise<void> {
-  for (let done = 0; done < bytes.length; ) {
+  for (let done = 0; done < bytes.length;) {
     const { bytesWritten } = await files.write(handle, bytes, done, bytes.length - done, at + done)
     done += bytesWritten
   }

@@ -414,7 +414,7 @@ export function decodeStaged(key: Uint8Array, value: Uint8Array): NamedRow[] {
   const what = `piece ${numberOfKey(key)} of a checkpoint`
   const bytes = decodeBytes(key, value, what)
   const rows: NamedRow[] = []
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const nameEnd = at + 2 + (((bytes[at] as number) << 8) | (bytes[at + 1] ?? 0))
     if (nameEnd + 4 > bytes.length) throw corrupt(what, 'a row is cut off')
     const name = bytes.subarray(at + 2, nameEnd)

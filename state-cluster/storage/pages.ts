@@ -9,7 +9,7 @@ import type { StoreRange, StoreReader, StoreRow } from './store.ts'
 export const pageRows = 512
 
 export function* pagesOf(reader: StoreReader, range: StoreRange): Generator<readonly StoreRow[]> {
-  for (let { from } = range; ; ) {
+  for (let { from } = range; ;) {
     const page = [...reader.range({ ...range, from, limit: pageRows })]
     if (page.length > 0) yield page
     if (page.length < pageRows) return

@@ -174,7 +174,6 @@ function expectLabels(place: string, text: string): void {
 }
 
 async function checkPages(tab: Page, paths: readonly string[]): Promise<void> {
-  // biome-ignore lint/performance/useDomNodeTextContent: A hidden label must not count.
   const readShown = (selector: string) => tab.locator(selector).innerText()
   for (const path of paths) {
     await tab.goto(`${house.url}/#/verify`)

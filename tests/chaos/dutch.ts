@@ -135,7 +135,7 @@ function drawOne<Item>({ random }: Scene, items: readonly Item[]): Item {
 
 /** A random client bids the price that it shows. */
 async function buy({ clients, scene }: Hall, auctionId: AuctionId): Promise<void> {
-  for (let least = 0; ; ) {
+  for (let least = 0; ;) {
     const client = drawOne(scene, clients)
     const amount = Math.max(least, client.drawn(auctionId))
     const outcome = await client.session.placeBid({ auctionId, amount })

@@ -35,7 +35,7 @@ export async function keepOpen(scene: Field): Promise<void> {
 /** Returns the ids of a server's open auctions from the public listing, sorted by closing time. */
 async function ownedBy(scene: Scene, server: Station): Promise<Set<AuctionId>> {
   const owned: { readonly id: AuctionId; readonly closesAt: number }[] = []
-  for (let after: string | undefined, isLast = false; !isLast; ) {
+  for (let after: string | undefined, isLast = false; !isLast;) {
     const query = {
       tag: 'drill',
       status: 'open',

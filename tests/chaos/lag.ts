@@ -45,7 +45,7 @@ async function lagOf({ cluster }: Scene, node: Station): Promise<number | undefi
 /** Waits for the node to catch up. Returns the time taken, or `undefined` on timeout. */
 async function untilInStep(scene: Scene, node: Station): Promise<number | undefined> {
   const beganMs = performance.now()
-  for (let looks = 0; performance.now() - beganMs < inStepMsMax && !scene.signal.aborted; ) {
+  for (let looks = 0; performance.now() - beganMs < inStepMsMax && !scene.signal.aborted;) {
     const lag = await lagOf(scene, node)
     looks = lag !== undefined && lag <= stepEntries ? looks + 1 : 0
     if (looks === looksInStep) return performance.now() - beganMs

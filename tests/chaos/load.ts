@@ -411,7 +411,7 @@ export class Load {
     await this.stop()
     const endMs = performance.now() + patienceMs
     // On timeout, the audit reports whatever is still open or unseen.
-    for (let isOpen = true; isOpen && performance.now() < endMs; ) {
+    for (let isOpen = true; isOpen && performance.now() < endMs;) {
       await pause(300)
       const pages = await Promise.all(
         (['scheduled', 'open'] as const).map((status) =>
@@ -461,7 +461,7 @@ export class Load {
     const rows = new Map<number, HistoryRow & { readonly own: HistoryRow['own'][number][] }>()
     const readers = [{ id: undefined, http: this.operator }, ...bidders]
     for (const { id, http } of readers) {
-      for (let after: number | undefined = 0; after !== undefined; ) {
+      for (let after: number | undefined = 0; after !== undefined;) {
         const page: Awaited<ReturnType<typeof http.bids>> = await http.bids(auctionId, { after, limit: 500 })
         for (const { seq, serverTime, bidder, highBidder, price, you } of page.bids) {
           const row = rows.get(seq) ?? { seq, serverTime, bidder, highBidder, price, own: [] }

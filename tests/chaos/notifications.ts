@@ -130,7 +130,7 @@ async function kill({ cluster }: Field, isOver: () => boolean, count: (name: str
 
 async function historyOf({ bidders, operator }: Field, auctionId: AuctionId): Promise<readonly HistoryRow[]> {
   const rows: HistoryRow[] = []
-  for (let after: number | undefined = 0; after !== undefined; ) {
+  for (let after: number | undefined = 0; after !== undefined;) {
     const page: Awaited<ReturnType<typeof operator.bids>> = await operator.bids(auctionId, {
       after,
       limit: 500,

@@ -91,7 +91,7 @@ async function compare(shops: readonly Shop[], forMs: number, { seed, signal }: 
   const random = new Random(seed)
   const sides = shops.map((shop) => ({ shop, ms: [] as number[] }))
   const beganMs = performance.now()
-  for (let sold = 0; performance.now() < beganMs + forMs && !signal.aborted; ) {
+  for (let sold = 0; performance.now() < beganMs + forMs && !signal.aborted;) {
     const isSale = sold * 60 <= performance.now() - beganMs
     if (isSale) sold++
     for (const { ms, shop } of random.chance(0.5) ? sides : sides.toReversed()) {

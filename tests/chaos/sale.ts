@@ -95,7 +95,7 @@ type House = Scene['load']['operator']
 
 async function readSale(house: House, { catalogue, followed, id, limits }: Held): Promise<AuditedSale> {
   const listed: string[] = []
-  for (let after: string | undefined, isLast = false; !isLast; ) {
+  for (let after: string | undefined, isLast = false; !isLast;) {
     const page = await house.lots(id, { limit: pageSize, ...(after !== undefined && { after }) })
     listed.push(...page.lots.map((lot) => lot.id))
     after = page.next
@@ -125,7 +125,7 @@ interface Placed {
 
 async function eventsOf(house: House, stream: string): Promise<Placed[]> {
   const events: Placed[] = []
-  for (let after = '0', isEnd = false; !isEnd; ) {
+  for (let after = '0', isEnd = false; !isEnd;) {
     const page = await house.stream(stream, { after, limit: 1_000 })
     for (const { cursor, event } of page.events)
       events.push({ event, cursor, position: readCursor(cursor)?.[0]?.position ?? 0 })

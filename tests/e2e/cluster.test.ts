@@ -92,7 +92,7 @@ test(`NODE1 and NODE2: acknowledged bids survive ${kills} kills of the leader, o
   for (const token of tokens) {
     const http = houseHttp(url, token)
     const own: BidEntry[] = []
-    for (let after: number | undefined = 0; after !== undefined; ) {
+    for (let after: number | undefined = 0; after !== undefined;) {
       const page: Awaited<ReturnType<typeof http.bids>> = await http.bids(auctionId, { after, limit: 500 })
       own.push(...page.bids)
       after = page.next

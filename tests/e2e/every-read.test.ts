@@ -318,7 +318,7 @@ test('HTTP15 no command on a lot in any state ends a process, nor does a resume 
     const commands = Object.values<Operation>(operations)
     const applyCommands = async (lot: Lot, at: number) => {
       const random = new Random(seed, 4, at)
-      for (let sent = 0; sent < 8; ) {
+      for (let sent = 0; sent < 8;) {
         const operation = pick(random, commands)
         const body = lotCommandBody(random, operation, lot.id)
         if (body === undefined) continue

@@ -87,7 +87,7 @@ test(`acknowledged bids survive ${kills} kills, in one order, without gap or rep
   const history = async (auctionId: AuctionId, bidder: number, from: number): Promise<BidEntry[]> => {
     const http = houseHttp(house.url, tokens[bidder])
     const bids: BidEntry[] = []
-    for (let after: number | undefined = from; after !== undefined; ) {
+    for (let after: number | undefined = from; after !== undefined;) {
       const page: Awaited<ReturnType<typeof http.bids>> = await http.bids(auctionId, { after, limit: 500 })
       bids.push(...page.bids)
       after = page.next

@@ -202,7 +202,7 @@ test('AUDIT1: pages of one entry give what one page gives', async () => {
   const [head] = (await verified(readFileSync(pathOf('sale'), 'utf8'))).checkpoints
   const path = `/ledger/${head?.origin.at(-1)}/audit/${ids.sold}?size=${head?.size}`
   const pages: unknown[] = []
-  for (let after: string | undefined = '0'; after !== undefined; ) {
+  for (let after: string | undefined = '0'; after !== undefined;) {
     const page = await must('aude', `${path}&limit=1&after=${after}`)
     pages.push(page['entries'])
     after = page['next']

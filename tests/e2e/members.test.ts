@@ -97,7 +97,7 @@ test('MEMBER4, MEMBER7: join, replace and leave from the command line, under bid
   await bidding.done
   const http = houseHttp(url, token)
   const ids: (RequestId | undefined)[] = []
-  for (let after: number | undefined = 0; after !== undefined; ) {
+  for (let after: number | undefined = 0; after !== undefined;) {
     const page: { bids: readonly BidEntry[]; next?: number } = await http.bids(auctionId, {
       after,
       limit: 500,

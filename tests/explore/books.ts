@@ -11,7 +11,7 @@ const sum = (amounts: readonly (number | string)[]): bigint =>
 export async function readPages(deployment: Deployment, path: string): Promise<Json[]> {
   const pages: Json[] = []
   const cursors = new Set<unknown>()
-  for (let after = ''; ; ) {
+  for (let after = ''; ;) {
     const { body } = await deployment.read(path + after)
     pages.push(body)
     const { next } = body

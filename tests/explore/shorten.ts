@@ -44,7 +44,7 @@ export async function shorten(
   for (const guess of guesses) if (await tryWithout((step) => isIdle(step) || guess(step))) break
 
   for (const group of [findSale, findRecord, (step: Step): unknown => step])
-    for (let size = best.steps.length; size > 1; ) {
+    for (let size = best.steps.length; size > 1;) {
       const groups = uniq(best.steps.map(group)).reverse()
       size = Math.ceil(Math.min(size, groups.length) / 2)
       for (const dropped of chunk(groups, size)) await tryWithout((step) => dropped.includes(group(step)))

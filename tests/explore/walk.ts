@@ -214,7 +214,7 @@ export class Walk {
     const operation = registry[id]
     const random = new Random(this.#random.bits())
     const values = new Values(random, this.#pools, this.#startedMs, fullness ?? random.pick([0, 0.2, 0.5]))
-    for (let request = drawRequest(id, values, fixed); ; ) {
+    for (let request = drawRequest(id, values, fixed); ;) {
       const step = { ...request, key: `walk-${this.#seed}-${this.#runner.steps.length}` }
       const reply = await this.#runner.send(step)
       this.tally.count(id, reply)

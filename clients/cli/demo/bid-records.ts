@@ -47,7 +47,7 @@ export async function compareWithHistory(
 async function readHistory(auctionId: AuctionId, http: Pick<HouseHttp, 'bids'>): Promise<BidEntry[]> {
   const history: BidEntry[] = []
   try {
-    for (let after: number | undefined = 0; after !== undefined; ) {
+    for (let after: number | undefined = 0; after !== undefined;) {
       const page = await http.bids(auctionId, { after, limit: 500 })
       history.push(...page.bids)
       after = page.next

@@ -81,7 +81,7 @@ export async function* readAuditPages(
   const wanted = new Map<string, string | undefined>([[id, undefined]])
   for (const [name, bidder] of wanted)
     for (const [group, head] of heads.entries())
-      for (let after: number | undefined = 0; after !== undefined; ) {
+      for (let after: number | undefined = 0; after !== undefined;) {
         const query = { size: head.size, after, bidder, limit: auditPageEntries }
         const page: AuditBody = await callRoute(http, 'GET /ledger/:group/audit/:id', {
           group,
@@ -145,7 +145,7 @@ export function* bundleOf(sha256: Sha256, { ledger, lines }: Audit): Generator<s
 export async function buyerDataOf(http: HouseHttp, id: string) {
   const buyer = await callRoute(http, 'GET /buyers/:id/export', { id })
   const events: unknown[] = []
-  for (let after = '0'; ; ) {
+  for (let after = '0'; ;) {
     const page = await http.stream(`account/${buyer.id}`, { after, limit: pageEntries })
     events.push(...page.events)
     if (page.events.length < pageEntries) return { ...buyer, events }

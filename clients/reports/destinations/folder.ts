@@ -16,7 +16,7 @@ async function* bytesOf(path: string, from = 0, to = Number.POSITIVE_INFINITY): 
   const file = await open(path)
   const buffer = Buffer.allocUnsafe(stepBytes)
   try {
-    for (let at = from; at < to; ) {
+    for (let at = from; at < to;) {
       const { bytesRead } = await file.read(buffer, 0, Math.min(stepBytes, to - at), at)
       if (bytesRead === 0) return
       at += bytesRead
@@ -35,7 +35,7 @@ export function folderDestination(path: string): Destination {
     async put(_, index, bytes) {
       const file = await open(partial, constants.O_WRONLY | constants.O_CREAT | constants.O_DSYNC, fileMode)
       try {
-        for (let at = 0; at < bytes.length; )
+        for (let at = 0; at < bytes.length;)
           at += (await file.write(bytes, at, Math.min(stepBytes, bytes.length - at), index * partBytes + at))
             .bytesWritten
         await file.truncate(index * partBytes + bytes.length)

@@ -106,13 +106,7 @@ export interface OutputSheet {
 }
 
 type TableErrorCode =
-  | 'unsupported_format'
-  | 'damaged'
-  | 'encoding'
-  | 'too_large'
-  | 'empty'
-  | 'sheet_not_found'
-  | 'column_missing'
+  'unsupported_format' | 'damaged' | 'encoding' | 'too_large' | 'empty' | 'sheet_not_found' | 'column_missing'
 
 /** The file cannot be read. The message says why and what to do, without the file's name. */
 export class TableError extends Error {

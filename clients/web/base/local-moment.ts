@@ -7,8 +7,7 @@
 import { t } from './text.ts'
 
 export type LocalMoment =
-  | { readonly ok: true; readonly atMs: number }
-  | { readonly ok: false; readonly fault: string }
+  { readonly ok: true; readonly atMs: number } | { readonly ok: false; readonly fault: string }
 
 /** Clocks are moved by at most two hours, in steps of half an hour. */
 const shiftsMs = [-4, -3, -2, -1, 1, 2, 3, 4].map((halves) => halves * 30 * 60_000)

@@ -16,8 +16,7 @@ import { useSendOnce } from '../staff/use-send-once.ts'
 import { readQuantity, readRequiredAmount } from './typed.ts'
 
 export type Choice =
-  | { readonly itemId: string }
-  | { readonly appeal?: AppealBody; readonly amount: number | undefined }
+  { readonly itemId: string } | { readonly appeal?: AppealBody; readonly amount: number | undefined }
 
 interface PledgeDialogProps {
   readonly saleId: string

@@ -97,7 +97,7 @@ export class LotRequests {
     // Recent bids are read again, because staff may have struck some out.
     const after = Math.min(known ?? auction.seq, Math.max(0, auction.seq - historyPage))
     const hasEarlier = this.#hasHistory && known !== undefined ? hadEarlier : after > 0
-    for (let from = after; ; ) {
+    for (let from = after; ;) {
       const page = await this.#bidsAfter(from)
       if (page === undefined) return
       this.#store.dispatch({ type: 'history', bids: page.bids, hasEarlier })

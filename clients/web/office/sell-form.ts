@@ -80,8 +80,7 @@ export const freshFields: SellFields = {
 type SellFaults = { readonly [Field in keyof SellFields]?: string }
 
 export type SellRead =
-  | { readonly ok: true; readonly terms: Terms }
-  | { readonly ok: false; readonly faults: SellFaults }
+  { readonly ok: true; readonly terms: Terms } | { readonly ok: false; readonly faults: SellFaults }
 
 const daysMax = durationMsMax / durationUnits.days
 

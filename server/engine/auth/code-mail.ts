@@ -68,7 +68,7 @@ export class CodeMail {
     const { signal } = this.#stop
     const { code, recipient } = message
     const expiresMs = this.#clock.monotonicMs() + message.lifeMs
-    for (let attempt = 0; ; ) {
+    for (let attempt = 0; ;) {
       try {
         await this.#sendOnce(message, expiresMs)
         this.#failures.delete(recipient)

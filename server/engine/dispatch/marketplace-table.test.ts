@@ -123,7 +123,7 @@ let position = 0
 
 async function readNewEvents(): Promise<BookEvent[]> {
   const events: BookEvent[] = []
-  for (let isEnd = false; !isEnd; ) {
+  for (let isEnd = false; !isEnd;) {
     const wanted = { groupId: firstGroup(server.cluster), after: position, limit: 1_000 }
     const page = await server.cluster.read(reads.billingFeed, wanted)
     events.push(...page.events.map(({ event }) => event))

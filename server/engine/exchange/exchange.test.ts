@@ -249,7 +249,7 @@ describe('the exchange', () => {
     await first.ask({ type: 'subscribe_stream', stream: `book/${bookId}`, since: page.cursor })
     const whole = new OrderBook()
     whole.add(page, false)
-    for (let { next } = page; next !== undefined; ) {
+    for (let { next } = page; next !== undefined;) {
       await Promise.all([trade(), trade()])
       const later = (await house.ask(`/books/${bookId}/orders?limit=20&after=${next}`))
         .body as unknown as OrdersBody

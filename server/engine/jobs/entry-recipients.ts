@@ -193,7 +193,7 @@ export class EntryRecipients {
 
   /** Yields the bidders who have not revealed their bid yet. */
   async *#hiddenBidders(auctionId: AuctionId, facts: OutboxFacts): AsyncGenerator<Recipient> {
-    for (let after = 0; ; ) {
+    for (let after = 0; ;) {
       const page = await this.#context.cluster.read(reads.hiddenBidders, {
         auctionId,
         after,

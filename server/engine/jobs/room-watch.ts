@@ -203,7 +203,7 @@ export class RoomWatch {
     const report = { type: 'report_lost_bidders', serverId, ...fields } as const
     logger.warn('bidders_lost', { saleId, bidders })
     try {
-      for (let hasMore = true; hasMore; ) {
+      for (let hasMore = true; hasMore;) {
         const reply = await cluster.propose(groupId, report)
         hasMore = reply.ok && reply.type === 'conducted' && reply.more
       }

@@ -39,7 +39,7 @@ const seqsOf = (frames: readonly unknown[]): number[] =>
 /** A whole stream over HTTP, page by page. */
 async function pages(name: string, token: string | undefined, after = '0', limit = 7) {
   const events: { cursor: string; event: Record<string, unknown> }[] = []
-  for (let next = after; ; ) {
+  for (let next = after; ;) {
     const answer = await house.ask(`/streams/${name}?after=${next}&limit=${limit}`, { token })
     expect(answer.status, answer.text).toBe(200)
     const body = answer.body as { events: typeof events; next: string; isEnd: boolean }
@@ -87,7 +87,7 @@ describe('reading', () => {
     const timeOf = ({ event }: { readonly event: Record<string, unknown> }) => event['serverTime'] as number
     const read = async (from: number, to: number, limit: number) => {
       const found: unknown[] = []
-      for (let after = ''; ; ) {
+      for (let after = ''; ;) {
         const answer = await house.ask(
           `/streams/auction/${auctionId}?from=${from}&to=${to}&limit=${limit}${after}`,
         )

@@ -25,7 +25,7 @@ export class TaskScheduler {
 
   add(sweep: IncrementalTask): void {
     this.#schedule(() => {
-      for (let spent = 0; spent < this.#taskCost; ) {
+      for (let spent = 0; spent < this.#taskCost;) {
         const step = sweep.next()
         if (step.done === true) return
         spent += step.value

@@ -152,7 +152,7 @@ export class WaitingFrames<Frame> {
   }
 
   #runTask(session: SocketSession): void {
-    for (let bytes = 0; bytes < taskBytes; ) {
+    for (let bytes = 0; bytes < taskBytes;) {
       const next = this.#waiting.take(session)
       if (next === undefined) return
       bytes += next.bytes

@@ -171,7 +171,7 @@ async function readEverybody({ cluster }: Call, bookId: string): Promise<PayerVi
   const everybody = new Map<SubjectId, PayerView>()
   const pages = iteratePages((after: number = 0) => cluster.read(reads.bookPayers, { bookId, after }))
   for await (const page of pages) for (const payer of page.payers) everybody.set(payer.bidderId, payer)
-  for (let after = 0; ; ) {
+  for (let after = 0; ;) {
     const page =
       (await cluster.read(reads.paddles, { saleId: bookId as SaleId, after, limit: entriesPerRead })) ?? []
     for (const { bidderId, disclosure = 'id', paddle } of page)

@@ -134,7 +134,7 @@ export async function readInvoices(
     ...(status && { status }),
   }
   const views: InvoiceView[] = []
-  for (let from = after; ; ) {
+  for (let from = after; ;) {
     const wanted = {
       bookId: book.id,
       ...filter,

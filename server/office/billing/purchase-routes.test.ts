@@ -61,7 +61,7 @@ async function sellAlone(token: string, more: object = {}) {
 
 async function readAll(path: string, token: string, query = '') {
   const all: Partial<PurchaseRecord>[] = []
-  for (let after = ''; ; ) {
+  for (let after = ''; ;) {
     const { body } = await house.ask(`${path}/purchases?limit=2${query}${after}`, { token })
     const { next, purchases } = (path.startsWith('/sales') ? purchasesBody : purchaseRecordsBody).parse(body)
     all.push(...purchases)

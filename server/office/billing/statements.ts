@@ -52,7 +52,7 @@ export async function linkConsignors(
     readPages((after: number = 0) => cluster.read(reads.unlinkedPurchases, { bookId, after }))
   let pages = await readUnlinked()
   if (reprice !== undefined || pages.some(({ canLink }) => canLink)) {
-    for (let hasMore = true; hasMore; ) {
+    for (let hasMore = true; hasMore;) {
       const reply = await cluster.propose(groupId, {
         type: 'link_consignors',
         bookId,

@@ -279,7 +279,7 @@ export async function* readAccountEvents(
 ): AsyncGenerator<PlacedEvent['event']> {
   const limit = 500
   for (const groupId of cluster.groups)
-    for (let after: number | undefined = 0; after !== undefined; ) {
+    for (let after: number | undefined = 0; after !== undefined;) {
       const page = await cluster.read(reads.stream, { groupId, kind: 'account', key, after, limit })
       const events: readonly PlacedEvent[] = page?.events ?? []
       for (const { event } of events) yield event

@@ -97,7 +97,7 @@ export class Directory {
   async readRoster(): Promise<Roster> {
     const paddles = new Map<SubjectId, PaddleView>()
     const people: Person[] = []
-    for (let after = 0; ; ) {
+    for (let after = 0; ;) {
       const page = await this.readPaddles(after)
       for (const paddle of page) paddles.set(paddle.bidderId, paddle)
       const whole = page.filter(({ disclosure }) => this.isOperator || disclosure === 'contact')
@@ -130,7 +130,7 @@ export class Directory {
   async findBlocked(ids: readonly SubjectId[]): Promise<ReadonlySet<SubjectId>> {
     const blocked = new Set<SubjectId>()
     // Both lists are in order of id, so one read usually settles all of them.
-    for (let open = ids.toSorted(), after: SubjectId | undefined; open[0] !== undefined; ) {
+    for (let open = ids.toSorted(), after: SubjectId | undefined; open[0] !== undefined;) {
       const page = await this.cluster.read(reads.blockedBidders, {
         limit: entriesPerRead,
         ...(after && { after }),

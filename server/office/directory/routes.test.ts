@@ -50,7 +50,7 @@ async function importPeople(token: string, body: object) {
 
 async function list(token: string, query: Record<string, string> = {}) {
   const people: PeopleBody['people'][number][] = []
-  for (let after: string | undefined = ''; after !== undefined; ) {
+  for (let after: string | undefined = ''; after !== undefined;) {
     const answer = await house.ask(`/people?${new URLSearchParams({ ...query, after })}`, { token })
     expect(answer.status).toBe(200)
     const page = answer.body as unknown as PeopleBody

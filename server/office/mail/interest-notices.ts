@@ -52,7 +52,7 @@ interface QueueContext {
 export async function queueDueMatches(context: QueueContext, stop: AbortSignal): Promise<void> {
   const { clock, cluster, fault, nowMs, serverId } = context
 
-  for (let found: keyof typeof checkAfterMs = 'none'; ; ) {
+  for (let found: keyof typeof checkAfterMs = 'none'; ;) {
     await sleep(clock, checkAfterMs[found], stop)
     if (stop.aborted) return
 

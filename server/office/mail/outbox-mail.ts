@@ -373,7 +373,7 @@ async function* listConcerned(
 }
 
 async function* listGuests({ cluster }: OutboxContext, saleId: SaleId): AsyncGenerator<SubjectId> {
-  for (let after: number | undefined = 0; after !== undefined; ) {
+  for (let after: number | undefined = 0; after !== undefined;) {
     const page: readonly PaddleView[] =
       (await cluster.read(reads.paddles, { saleId, after, limit: biddersPerRead })) ?? []
     for (const { bidderId, status } of page) if (status === 'approved' || status === 'waiting') yield bidderId

@@ -62,7 +62,7 @@ async function showReach(channels: Channels, call: Call): Promise<HttpAnswer> {
 /** The paddle of each person in the sale. A record that was merged into another holder's is left out. */
 async function readGuests(cluster: Cluster, saleId: SaleId): Promise<PaddleView[]> {
   const paddles: PaddleView[] = []
-  for (let hasMore = true; hasMore; ) {
+  for (let hasMore = true; hasMore;) {
     const after = paddles.at(-1)?.paddle ?? 0
     const page = (await cluster.read(reads.paddles, { saleId, after, limit: entriesPerRead })) ?? []
     paddles.push(...page)

@@ -14,7 +14,7 @@ type Described = Extract<BookEvent, { readonly type: 'book_described' }>
 async function listBooks(cluster: Cluster, groupId: GroupId): Promise<Described[]> {
   const books = new Map<string, Described>()
   const wanted = { groupId, types: ['book_described'], limit: pageLimitMax }
-  for (let after = 0; ; ) {
+  for (let after = 0; ;) {
     const page = await cluster.read(reads.billingFeed, { ...wanted, after })
     for (const { event } of page.events) if (event.type === 'book_described') books.set(event.bookId, event)
     if (page.isEnd) return [...books.values()]

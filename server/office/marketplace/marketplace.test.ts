@@ -34,7 +34,7 @@ async function sell(seller: string, buyer: string, more: object = {}): Promise<s
 
 async function readEvents(token?: string): Promise<MoneyEvent[]> {
   const events: MoneyEvent[] = []
-  for (let page: Record<string, unknown> = { next: '0' }; !page['isEnd']; ) {
+  for (let page: Record<string, unknown> = { next: '0' }; !page['isEnd'];) {
     page = await get(`/marketplace/events?after=${page['next']}`, token)
     events.push(...(page['events'] as MoneyEvent[]))
   }

@@ -52,8 +52,7 @@ const stemOf = (bytes: Uint8Array): string =>
 export const matchesName = (name: string, bytes: Uint8Array): boolean => name.startsWith(`${stemOf(bytes)}.`)
 
 type Inspected =
-  | { readonly file: PictureFile; readonly width: number; readonly height: number }
-  | { readonly fault: string }
+  { readonly file: PictureFile; readonly width: number; readonly height: number } | { readonly fault: string }
 
 /** Reads the header of an upload. It does not decode the pixels. */
 export async function inspect(bytes: Uint8Array): Promise<Inspected> {

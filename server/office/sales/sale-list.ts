@@ -88,7 +88,7 @@ export async function listSales(call: Call<HttpQueryOf<'sales'>>, nowMs: number)
   for (const groupId of cluster.groups.filter((one) => one >= Number(group))) {
     if (sales.length === limit) return jsonAnswer(200, { sales, next: `${groupId}.` } satisfies SalesBody)
     // Pages are filled, and end with a sale that is shown, so that neither their length nor their cursor reveals a draft.
-    for (after ??= ''; after !== undefined; ) {
+    for (after ??= ''; after !== undefined;) {
       const from: { readonly after?: string } = after === '' ? {} : { after }
       const page = await cluster.read(reads.sales, {
         groupId,

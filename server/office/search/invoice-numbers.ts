@@ -163,7 +163,7 @@ export class InvoiceNumbers {
   async #readSome({ after, groupId, upTo }: Span): Promise<Issued[]> {
     const found: Issued[] = []
     let limit = eventsPerRead.first
-    for (let from = after; found.length === 0 && from < upTo; ) {
+    for (let from = after; found.length === 0 && from < upTo;) {
       const wanted = { groupId, after: from, types: ['invoice_issued'], limit }
       const { events, isEnd, next } = await this.#cluster.read(reads.billingFeed, wanted)
       for (const { event, position } of events)

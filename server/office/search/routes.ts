@@ -153,7 +153,7 @@ async function findInvoices(search: Search, numbers: InvoiceNumbers): Promise<Fo
   }
   async function readWithSuccessor(id: string): Promise<InvoiceBody[]> {
     const chain = await read(id)
-    for (let next = chain[0]?.replacedBy; next !== undefined; ) {
+    for (let next = chain[0]?.replacedBy; next !== undefined;) {
       const [successor] = await read(next.id)
       if (successor !== undefined) chain[1] = successor
       next = successor?.replacedBy

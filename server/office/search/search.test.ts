@@ -153,7 +153,7 @@ test('SEARCH1: following `next` gives every matching lot and single item once', 
 
   for (const q of ['walnut', 'walnut clock']) {
     const found: string[] = []
-    for (let after: string | undefined = ''; after !== undefined; ) {
+    for (let after: string | undefined = ''; after !== undefined;) {
       const page: OfficeSearchBody = await office.send<OfficeSearchBody>(
         `/search?${new URLSearchParams({ q, after })}`,
       )

@@ -104,10 +104,7 @@ export const isProviderAsked = ({ isPickUpAsked, shipment }: PurchaseState): boo
 
 /** `off`: the order has no purchase, or the services run without the books. `later`: earlier sales are still being turned into purchases. */
 export type Standing =
-  | PurchaseState
-  | { readonly status: 'off' }
-  | { readonly status: 'later' }
-  | { readonly status: 'missing' }
+  PurchaseState | { readonly status: 'off' } | { readonly status: 'later' } | { readonly status: 'missing' }
 
 export interface Keyed {
   readonly key: string

@@ -224,7 +224,7 @@ async function* copyOpenFile(name: string, file: FileHandle): AsyncGenerator<Cop
 
 /** A table that shrinks while it is read is padded with zeros. Replaying the WAL truncates it again. */
 async function* readPadded(file: FileHandle, size: number): AsyncGenerator<Uint8Array> {
-  for (let at = 0; at < size; ) {
+  for (let at = 0; at < size;) {
     const chunk = Buffer.alloc(Math.min(chunkBytes, size - at))
     const { bytesRead } = await file.read(chunk, 0, chunk.length, at)
     const length = bytesRead === 0 ? chunk.length : bytesRead

@@ -116,7 +116,7 @@ export class Relay {
   async #after(position: number): Promise<readonly OutboxRow[]> {
     const { database, source } = this.#options
     const rows: OutboxRow[] = []
-    for (let count = 0; count < eventsPerBatch; ) {
+    for (let count = 0; count < eventsPerBatch;) {
       const row = this.#offered.get(position + rows.length + 1)
       if (row === undefined) break
       rows.push(row)

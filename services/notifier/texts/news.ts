@@ -45,9 +45,7 @@ export type TextNews =
 
 /** `history` is the one to record after sending. `undefined`: there is nothing to send. */
 type TextFinding =
-  | { readonly news: TextNews; readonly history: TextHistory }
-  | { readonly waitMs: number }
-  | undefined
+  { readonly news: TextNews; readonly history: TextHistory } | { readonly waitMs: number } | undefined
 
 export interface Sources {
   readonly mail: MailSource

@@ -112,7 +112,7 @@ export class BlockLog<T extends Numbered> {
   /** The live record with the smallest number. Amortised O(1): every number is passed once. */
   first(): T | undefined {
     if (this.count === 0) return undefined
-    for (let number = this.lowest; number <= this.highest; ) {
+    for (let number = this.lowest; number <= this.highest;) {
       const block = this.blocks.get(Math.floor(number / recordsPerBlock))
       const record = block?.records[number % recordsPerBlock]
       if (record !== undefined) {

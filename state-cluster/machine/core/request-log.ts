@@ -237,7 +237,7 @@ export class RequestLog {
   /** Finds the block of the first live request, and sets `lowest` to that request's number. */
   private firstBlock(): RequestBlock | undefined {
     if (this.count === 0) return undefined
-    for (let number = this.lowest; number <= this.highest; ) {
+    for (let number = this.lowest; number <= this.highest;) {
       const block = this.blockOf(number)
       if (block?.has(number % requestsPerBlock) === true) {
         this.lowest = number

@@ -493,7 +493,7 @@ export class Episode {
 
   async #drain(): Promise<void> {
     let moves = 0
-    for (let isBusy = true; isBusy; ) {
+    for (let isBusy = true; isBusy;) {
       isBusy = false
       while (this.#reports.length > 0) this.#report()
       for (const node of this.#nodes) {

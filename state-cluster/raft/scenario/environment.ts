@@ -172,7 +172,7 @@ export class Environment {
   /** Handles Readys, delivers messages and runs the threads of these members until nothing is left to do. */
   stabilize(ids: readonly number[]): void {
     const members = ids.length > 0 ? ids.map((id) => this.member(id)) : this.members
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       isDone = true
       const work = (title: string, body: () => void): void => {
         this.output.write(`> ${title}\n`)

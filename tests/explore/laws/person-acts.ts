@@ -175,7 +175,7 @@ export async function* historyShowsAmounts(scene: Scene): AsyncGenerator<Verdict
   if (acts.length !== 1 || act?.actor === undefined || isGuest(act.actor) || struck || change === 0) return
 
   const entries: Json[] = []
-  for (let query: string | undefined = ''; query !== undefined; ) {
+  for (let query: string | undefined = ''; query !== undefined;) {
     const { body } = await stage.deployment.read(`/sales/${saleId}/history${query}`)
     entries.push(...(body.entries ?? []))
     query = body.next && `?after=${encodeURIComponent(body.next)}`

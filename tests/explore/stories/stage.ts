@@ -137,7 +137,7 @@ export class Stage {
     const member = operation.permission === 'token' ? move.colleague : move.staff
     const actor = allow.includes('bidder') && (values.random.chance(0.7) || !isForStaff) ? move.guest : member
     const { body, path } = values.drawRequest(operation)
-    for (let isWorthSending = true; isWorthSending; ) {
+    for (let isWorthSending = true; isWorthSending;) {
       const preview = await this.#preview(actor, operation, path, body)
       const response = await this.act(actor, move.name, path, body, preview)
       if (response !== undefined && move.name === 'mergePaddles') {

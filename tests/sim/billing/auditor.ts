@@ -187,7 +187,7 @@ export class Auditor {
       ok(Number(digits) === 1 || this.#documents.has(previous), `${previous} is missing`)
     }
     const live = new Map<string, Json>()
-    for (let after = ''; ; ) {
+    for (let after = ''; ;) {
       const { columns, next, rows } = await this.#read(`/exports/bills?from=0&to=${2 ** 42}${after}`)
       for (const cells of rows) {
         const row = Object.fromEntries(columns.map((name: string, at: number) => [name, cells[at]]))

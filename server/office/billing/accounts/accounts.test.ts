@@ -348,7 +348,7 @@ test('totals agree with the invoices, and the workbook lists winners and donors'
 
 test('the export tables copy the purchases', async () => {
   const bills: Record<string, unknown>[] = []
-  for (let after: string | undefined = '0'; after !== undefined; ) {
+  for (let after: string | undefined = '0'; after !== undefined;) {
     const { columns, next, rows } = await call(
       `/exports/bills?after=${after}`,
       undefined,

@@ -56,7 +56,7 @@ export class AccountsReader {
     const keeper = new Bookkeeper(bookId, onTaxed)
     const entries: Entry[] = []
     let after = 0
-    for (let hasMore = true; hasMore; )
+    for (let hasMore = true; hasMore;)
       hasMore = await this.step(async (limit) => {
         const page = await this.#cluster.read(reads.bookEvents, { bookId, after, limit })
         for (const { event, position } of page) {
@@ -165,7 +165,7 @@ export class AccountsReader {
   async collect(pieces: Pieces): Promise<Uint8Array> {
     const rest = pieces[Symbol.iterator]()
     const chunks: Uint8Array[] = []
-    for (let hasMore = true; hasMore; )
+    for (let hasMore = true; hasMore;)
       hasMore = await this.step((limit) => {
         const taken: Uint8Array[] = []
         let next = rest.next()

@@ -20,7 +20,7 @@ async function drewOnStripe(cluster: Cluster, { bookId, id, payerId }: Recorded)
 export async function readUnsentRefunds(cluster: Cluster): Promise<UnsentRefundsBody['refunds']> {
   const found: UnsentRefundsBody['refunds'][number][] = []
   for (const groupId of cluster.groups)
-    for (let after = 0, isEnd = false; !isEnd; ) {
+    for (let after = 0, isEnd = false; !isEnd;) {
       const page = await cluster.read(reads.billingFeed, {
         groupId,
         after,

@@ -73,7 +73,7 @@ async function readMailedInvoice(cluster: Cluster, id: string): Promise<PayerInv
   const invoice = await findPayerInvoice(cluster, id)
   if (invoice === undefined) return undefined
   const undonePayments = [...(invoice.undonePayments ?? [])]
-  for (let earlier: PayerInvoice | undefined = invoice; earlier?.replaces !== undefined; ) {
+  for (let earlier: PayerInvoice | undefined = invoice; earlier?.replaces !== undefined;) {
     earlier = await findPayerInvoice(cluster, earlier.replaces.id)
     const later = earlier?.undonePayments?.filter(({ undone }) => (undone?.at ?? 0) > invoice.issuedAt)
     undonePayments.push(...(later ?? []).filter(({ method }) => method !== 'credit'))

@@ -86,7 +86,7 @@ export class SaleHistory {
       if (!isCurrent || hasNewLinks) outdated.push({ id, afterSeq: known?.seq ?? 0 })
     }
 
-    for (let done = 0; done < outdated.length; ) {
+    for (let done = 0; done < outdated.length;) {
       const lots = outdated.slice(done, done + lotsPerRead)
       const page = await this.#cluster.read(reads.lotHistories, { bookId: this.#bookId, lots })
       for (const history of page.histories) {

@@ -135,7 +135,7 @@ export class ErasureSweeper {
 
   async #sweep(): Promise<void> {
     const { cluster } = this.#context
-    for (let from = {}; ; ) {
+    for (let from = {}; ;) {
       const ids = await cluster.read(reads.retainedBuyers, { limit: buyersPerRead, ...from })
       for (const buyerId of ids) {
         if (this.#isStopped) return

@@ -52,7 +52,7 @@ function planChange(erased: PersonView, name: RegExp, guest: PersonView, saleId:
 /** Idempotent. Rejects with `ClusterError`. */
 export async function eraseMentions(cluster: Cluster, erased: PersonView, saleId: SaleId): Promise<void> {
   const name = matchName(erased.name)
-  for (let after: number | undefined = 0; after !== undefined; ) {
+  for (let after: number | undefined = 0; after !== undefined;) {
     const paddles: readonly PaddleView[] =
       (await cluster.read(reads.paddles, { saleId, after, limit: entriesPerRead })) ?? []
     const others = paddles.map(({ bidderId }) => bidderId).filter((id) => id !== erased.id)

@@ -219,7 +219,7 @@ async function readFromLots(
   const entries: BuyerExportBody['purchases'][number][] = []
   let pages = 0
   for (const { paddle, sale } of paddles.filter((one) => one.paddle.won > 0))
-    for (let from = {}; ; ) {
+    for (let from = {}; ;) {
       if (++pages > pagesPerList) return { entries, isComplete: false }
       const query = { saleId: sale.id, paddle: paddle.paddle, limit: entriesPerPage, ...from }
       const { next, purchases = [] } = (await cluster.read(reads.purchases, query)) ?? {}
@@ -239,7 +239,7 @@ async function listErasures(
   const { cluster } = sources
   const limit = Math.min(query.limit, entriesPerPage)
   const erasures: ErasuresBody['erasures'][number][] = []
-  for (let after = query.after as SubjectId | undefined; ; ) {
+  for (let after = query.after as SubjectId | undefined; ;) {
     const ids = await cluster.read(reads.retainedBuyers, { limit, ...(after !== undefined && { after }) })
     for (const person of await readPeople(cluster, ids, true)) {
       const debts = await findDebts(sources, await resolvePerson(sources.cluster, person.id))

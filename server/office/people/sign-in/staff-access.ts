@@ -184,7 +184,7 @@ async function readActs(cluster: Cluster, { id, invitedAtMs }: Member): Promise<
   const acts: Act[] = []
   for (const groupId of cluster.groups) {
     const [start] = await placesFrom(cluster, { ...stream, groups: [groupId] }, invitedAtMs)
-    for (let after = start?.position; after !== undefined; ) {
+    for (let after = start?.position; after !== undefined;) {
       const events =
         (await cluster.read(reads.stream, { ...stream, groupId, after, limit: perRead }))?.events ?? []
       for (const { event } of events) if (event.type === 'act_done' && event.actor === id) acts.push(event)

@@ -39,7 +39,7 @@ function* readBackwards(
   before: number,
 ): Generator<Step, undefined> {
   const cancellations = listCancellations(state, personIds)
-  for (let upTo = before - 1; upTo > 0; ) {
+  for (let upTo = before - 1; upTo > 0;) {
     const block = personIds
       .flatMap((personId) => state.past.lastEvents('account', personId, blockEvents, upTo))
       .concat(cancellations.filter(({ position }) => position <= upTo))

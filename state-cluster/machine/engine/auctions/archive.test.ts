@@ -228,7 +228,7 @@ function answersOf(
   const lists = [{}, { status: 'sold' as const }, { tag: 'art' }, { status: 'passed' as const, tag: 'oak' }]
   const listed = lists.map((query) => {
     const pages: unknown[] = []
-    for (let after: string | undefined; ; ) {
+    for (let after: string | undefined; ;) {
       const page = auctionPage(state, { ...query, limit: 3, ...(after !== undefined && { after }) })
       pages.push(page)
       after = page.next

@@ -60,7 +60,7 @@ class PartlyLoaded {
     const { ids } = this
     if (ids[this.cursor] === id || ids[++this.cursor] === id) return true
     let low = 0
-    for (let high = ids.length; low < high; ) {
+    for (let high = ids.length; low < high;) {
       const middle = (low + high) >>> 1
       if ((ids[middle] as string) < id) low = middle + 1
       else high = middle

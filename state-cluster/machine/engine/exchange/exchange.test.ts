@@ -401,7 +401,7 @@ describe('the exchange', () => {
     floor.ok(floor.order('ann', true, 1, 90, { stopPrice: 120 }))
     const read = (limit: number): readonly (readonly [boolean, number])[] => {
       const found: RestingOrder[] = []
-      for (let after: OrderPlace | undefined; ; ) {
+      for (let after: OrderPlace | undefined; ;) {
         const page = reads.orders.run([floor.group.source], { bookId, limit, ...(after && { after }) })
         found.push(...(page?.orders ?? []))
         const last = found.at(-1)

@@ -43,7 +43,7 @@ function* walkBack(
   upTo: number,
 ): Generator<PlacedEvent> {
   const floor = Math.max(after, state.retention.removed.position)
-  for (let last = upTo; last > floor; ) {
+  for (let last = upTo; last > floor;) {
     const block = state.past.lastEvents('account', subject, blockEvents, last)
     for (const placed of block.toReversed()) {
       if (placed.position <= floor) return

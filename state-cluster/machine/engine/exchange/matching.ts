@@ -15,13 +15,7 @@ import type { Phase } from './phase.ts'
 
 /** Why an order ended without being filled completely. */
 export type EndReason =
-  | 'cancelled'
-  | 'expired'
-  | 'day_over'
-  | 'not_filled'
-  | 'self_trade'
-  | 'disconnected'
-  | 'suspended'
+  'cancelled' | 'expired' | 'day_over' | 'not_filled' | 'self_trade' | 'disconnected' | 'suspended'
 
 /** The callbacks through which matching reports its results. */
 export interface Clearing {

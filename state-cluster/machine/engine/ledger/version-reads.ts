@@ -38,7 +38,7 @@ const versions = readOfGroup({
   run(source, { after, id: key, isSale, span }) {
     const stream = { kind: isSale ? streamCodes.conditions : streamCodes.dossier, key }
     const found: PlacedEvent[] = []
-    for (let position = 0; ; ) {
+    for (let position = 0; ;) {
       const { events } = keptAfter(source, stream, position, eventsPerPage)
       for (const placed of events) {
         const { event } = placed

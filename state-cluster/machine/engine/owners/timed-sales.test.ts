@@ -54,7 +54,7 @@ class TimedSale extends Room {
   }
 
   runFor(ms: number, report: Report = {}): void {
-    for (const untilMs = this.atMs + ms; this.atMs < untilMs; ) {
+    for (const untilMs = this.atMs + ms; this.atMs < untilMs;) {
       this.pass(Math.min(500, untilMs - this.atMs))
       for (const id of this.#running) this.beat(id, report)
     }

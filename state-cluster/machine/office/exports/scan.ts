@@ -123,7 +123,7 @@ function scan(
   const isOrdered = group.shifts === 0
   const mayBeRemoved = (firstKind === 'auction' || firstKind === 'dossier') && retention.removed.position > 0
   let { floor, key, position } = start
-  for (let left = limit; left > 0; ) {
+  for (let left = limit; left > 0;) {
     const kind = key === '' ? firstKind : laterKind
     const isRemoved = mayBeRemoved && auctions.endOfRemoved(key as AuctionId) !== undefined
     const events =

@@ -43,7 +43,7 @@ const isInParty = ({ party }: Paddle, id: string | undefined): boolean =>
 
 /** The purchase with which this buyer got the lot, before any correction of its price and any link. */
 function findFirstPurchase(book: Book, purchase: Purchase): Purchase {
-  for (let later = purchase; ; ) {
+  for (let later = purchase; ;) {
     const earlier = book.purchase(later.replaces ?? '')
     if (earlier === undefined || !(earlier.bidderId === later.bidderId || wasMoved(book, later))) return later
     later = earlier
@@ -58,7 +58,7 @@ function wasSoldByStaff({ auctions }: DomainState, first: Purchase, from: Paddle
 }
 
 function findFirstLine(book: Book, line: InvoiceLineAdded): InvoiceLineAdded {
-  for (let later = line; ; ) {
+  for (let later = line; ;) {
     const earlier = invoicesOf(book).lines.get(later.replaces ?? '')
     if (earlier?.type !== 'invoice_line_added') return later
     later = earlier

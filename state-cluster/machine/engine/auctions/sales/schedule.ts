@@ -113,7 +113,7 @@ export function findSlotBefore(
 ): number | undefined {
   let slotMs = 0
   let at: string | undefined = place
-  for (let seen = 0; seen < nearLots; ) {
+  for (let seen = 0; seen < nearLots;) {
     at = sale.lots.lastBefore(at)
     if (at === undefined) return slotMs
     const lot = auctions.inMemory(lotIdOf(sale.id, numberAtPlace(at)))

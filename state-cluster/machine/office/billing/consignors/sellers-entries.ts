@@ -53,7 +53,7 @@ function createStaffCheck({ events, header }: Book): IsStaff {
 
 /** A correction that keeps the payer and does not raise the total is as agreed as the purchase that it replaces. */
 function isAgreed(book: Book, purchase: Purchase, isStaff: IsStaff): boolean {
-  for (let one = purchase; one.hasConsent; ) {
+  for (let one = purchase; one.hasConsent;) {
     if (one.by === one.payerId) return true
     const old = book.purchase(one.replaces ?? '')
     if (old?.payerId !== one.payerId || one.total > old.total) return !isStaff(one.by)

@@ -236,11 +236,7 @@ export type CreditNoteIssued = VariantOf<typeof creditNoteIssued>
 export type CollectionRecorded = VariantOf<typeof collectionRecorded>
 /** Something that happens to an invoice after its issue. */
 export type InvoiceAct =
-  | PaymentRecorded
-  | PaymentUndone
-  | CreditNoteIssued
-  | CollectionRecorded
-  | InvoiceWrittenOff
+  PaymentRecorded | PaymentUndone | CreditNoteIssued | CollectionRecorded | InvoiceWrittenOff
 
 export const invoiceEvents = [
   invoiceIssued,

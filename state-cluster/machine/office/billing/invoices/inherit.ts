@@ -66,7 +66,7 @@ export function inheritTerms(
 /** The invoice that last had this debt. A lot that staff gave to another buyer is a new debt. */
 function findPredecessor(book: Book, line: Line): Invoice | undefined {
   const { lines, placements } = invoicesOf(book)
-  for (let later = line; ; ) {
+  for (let later = line; ;) {
     const earlier = lines.get(later.replaces ?? '')
     if (earlier === undefined) return undefined
     const isSameDebt =

@@ -304,7 +304,7 @@ export class Invoices {
     if (delivery !== undefined) return delivery
 
     const family = this.byPayer.get(payerId)?.family ?? []
-    for (let id = from; id !== undefined; ) {
+    for (let id = from; id !== undefined;) {
       const earlier = this.lines.get(id) as LotLine | undefined
       if (earlier === undefined || !family.some((one) => one.payerId === earlier.payerId)) return undefined
       const placed = this.placements.get(id)

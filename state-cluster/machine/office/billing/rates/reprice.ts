@@ -39,7 +39,7 @@ export function repriceSome(context: ApplyContext, sale: Sale, task: SaleTask): 
   if (task.cursor === undefined && retaxExpenses(context, book, why.by, limits.publishedLotsPerStep))
     return task
   let { changed, cursor = { paddle: 0, purchase: 0 } } = task
-  for (let left = limits.publishedLotsPerStep; left > 0; ) {
+  for (let left = limits.publishedLotsPerStep; left > 0;) {
     const paddle = sale.paddles[cursor.paddle]
     if (paddle === undefined) break
     const eventsBefore = book.events.length
@@ -138,7 +138,7 @@ function invoiceAgain(context: ApplyContext, book: Book, { issued }: Invoice, { 
   const { bookId, groupId, issuer, payerId } = issued
   const recipient = recipients.get(payerId, issued.recipient)
   const payers = [{ payerId, ...(recipient && { recipient }) }]
-  for (let isDone = false; !isDone; ) {
+  for (let isDone = false; !isDone;) {
     const reply = issueInvoices(context, {
       type: 'issue_invoices',
       bookId,
