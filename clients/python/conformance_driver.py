@@ -3,8 +3,6 @@
 It reads one JSON command per line, and prints each of the session's events and results as one line of JSON.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import sys

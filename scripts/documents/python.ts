@@ -25,8 +25,6 @@ export function pythonCodes(): string {
   const retried = Object.entries(frameErrors).flatMap(([code, { retry }]) => (retry ? [code] : []))
   return `"""Codes of the protocol. Made by \`npm run tool -- documents\`: do not edit."""
 
-from __future__ import annotations
-
 # WebSocket close codes: why the server closed the socket, and when to reconnect.
 CLOSE_CODES: dict[int, tuple[str, str]] = {
 ${closes.join('')}}

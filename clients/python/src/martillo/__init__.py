@@ -1,5 +1,6 @@
 """The Python client for the Martillo auction server: bids, live auction watches and HTTP calls."""
 
+lazy from . import models
 from .amounts import format_amount, parse_amount
 from .api import Api
 from .bids import ClientError

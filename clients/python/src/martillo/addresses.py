@@ -3,8 +3,6 @@
 The address that was used longest ago is tried next. Source: docs/internals/spec.md CLIENT17, CLIENT46.
 """
 
-from __future__ import annotations
-
 import random
 import re
 from collections.abc import Sequence

@@ -4,8 +4,6 @@ Text with thousands separators, or with more decimals than the currency has, is 
 Source: docs/internals/spec.md CLIENT15, MONEY3.
 """
 
-from __future__ import annotations
-
 import re
 
 from .codes import MINOR_DIGITS

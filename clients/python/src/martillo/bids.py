@@ -4,8 +4,6 @@ Each bid is sent again on every new socket until it gets a response or times out
 takes effect at most once. Source: docs/internals/spec.md CLIENT7 to CLIENT9.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import math

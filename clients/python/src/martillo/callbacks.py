@@ -4,18 +4,14 @@ A plain function runs immediately. Coroutines run one at a time, in the order of
 reads the socket, so they can wait for the response to a bid. Source: docs/internals/spec.md CLIENT65.
 """
 
-from __future__ import annotations
-
 import asyncio
 import inspect
 import logging
 from collections import deque
 from collections.abc import Awaitable, Callable
-from typing import TypeVar
 
 FINISH_S = 10.0
 
-Event = TypeVar("Event")
 logger = logging.getLogger("martillo")
 
 
@@ -24,7 +20,7 @@ class Callbacks:
         self._waiting: deque[Awaitable[object]] = deque()
         self._running: asyncio.Future[object] | None = None
 
-    def notify(self, callback: Callable[[Event], object] | None, event: Event) -> None:
+    def notify[Event](self, callback: Callable[[Event], object] | None, event: Event) -> None:
         try:
             result = None if callback is None else callback(event)
         except Exception:

@@ -1,7 +1,5 @@
 """Codes of the protocol. Made by `npm run tool -- documents`: do not edit."""
 
-from __future__ import annotations
-
 # WebSocket close codes: why the server closed the socket, and when to reconnect.
 CLOSE_CODES: dict[int, tuple[str, str]] = {
     1001: ("going_away", "soon"),

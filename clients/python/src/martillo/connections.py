@@ -3,8 +3,6 @@
 Proxies and trusted certificates come from the environment, as for `urllib`. Source: docs/internals/spec.md CLIENT14.
 """
 
-from __future__ import annotations
-
 import os
 import ssl
 import time
@@ -77,13 +75,12 @@ def _redirect(request: Request, location: str) -> Request | None:
     return redirected
 
 
-def _send_once(request: Request, timeout_s: float, is_repeatable: bool) -> Any:
+def _send_once(request: Request, timeout_s: float, is_repeatable: bool) -> urllib3.BaseHTTPResponse:
     """Each server has its own proxy and certificates, so urllib3 must not follow a redirect with those of this one."""
-    # Early versions of urllib3 send with a connection's previous timeout, so each timeout has its own pool.
-    key = (request.type, request.host, timeout_s)
+    key = (request.type, request.host)
     try:
         pool = _find_trusted_pool(*key) if is_repeatable else _find_recent_pool(*key, int(time.monotonic()))
-        response = pool.open(request)
+        response = pool.open(request, timeout_s)
         pool.heard_at_s = time.time()
         return response
     except urllib3.exceptions.HTTPError as error:
@@ -95,21 +92,20 @@ def _send_once(request: Request, timeout_s: float, is_repeatable: bool) -> Any:
 class _Pool:
     """The connections to one server."""
 
-    def __init__(self, scheme: str, host: str, timeout_s: float) -> None:
+    def __init__(self, scheme: str, host: str) -> None:
         self.heard_at_s = time.time()
-        self._timeout_s = timeout_s
         self._manager = _create_manager(scheme, host)
         weakref.finalize(self, self._manager.clear)
         is_proxied = isinstance(self._manager, urllib3.ProxyManager)
         self._direct = None if is_proxied else self._manager.connection_from_url(f"{scheme}://{host}")
 
-    def open(self, request: Request) -> Any:
+    def open(self, request: Request, timeout_s: float) -> urllib3.BaseHTTPResponse:
         """The manager parses the address and looks up its connections each time, so only proxies use it."""
         method = request.get_method()
         options: dict[str, Any] = {
             "body": request.data,
             "headers": dict(request.header_items()),
-            "timeout": self._timeout_s,
+            "timeout": timeout_s,
             "retries": _NO_RETRIES,
             "redirect": False,
         }
@@ -124,8 +120,6 @@ def _create_manager(scheme: str, host: str) -> urllib3.PoolManager:
         paths = ssl.get_default_verify_paths()
         versions = tuple((path, os.stat(path).st_mtime_ns) for path in (paths.cafile, paths.capath) if path)
         options["ssl_context"] = _load_certificates(versions)
-        # Debian's build would otherwise add the system's roots, and read them again for each connection.
-        options["ca_certs"] = None
 
     proxy = getproxies().get(scheme)
     if proxy is None or proxy_bypass(host):
@@ -140,24 +134,24 @@ def _create_manager(scheme: str, host: str) -> urllib3.PoolManager:
     return urllib3.ProxyManager(f"{proxy_scheme}://{proxy_host}", proxy_headers=headers, **options)
 
 
-def _find_trusted_pool(scheme: str, host: str, timeout_s: float) -> _Pool:
-    pool = _find_kept_pool(scheme, host, timeout_s)
+def _find_trusted_pool(scheme: str, host: str) -> _Pool:
+    pool = _find_kept_pool(scheme, host)
     now_s = time.time()
     if 0 <= now_s - pool.heard_at_s < SILENT_S_MAX and now_s - _kept_since_s < KEPT_S_MAX:
         return pool
 
     forget_connections()
-    return _find_kept_pool(scheme, host, timeout_s)
+    return _find_kept_pool(scheme, host)
 
 
 @lru_cache(POOLS_MAX)
-def _find_kept_pool(scheme: str, host: str, timeout_s: float) -> _Pool:
-    return _Pool(scheme, host, timeout_s)
+def _find_kept_pool(scheme: str, host: str) -> _Pool:
+    return _Pool(scheme, host)
 
 
 @lru_cache(1)
-def _find_recent_pool(scheme: str, host: str, timeout_s: float, _second: int) -> _Pool:
-    return _Pool(scheme, host, timeout_s)
+def _find_recent_pool(scheme: str, host: str, _second: int) -> _Pool:
+    return _Pool(scheme, host)
 
 
 @lru_cache(1)

@@ -4,8 +4,6 @@ A request that fails or takes long only raises a doubt. `GET /readyz` settles it
 that is better off than its own. Source: docs/internals/spec.md CLIENT60.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import threading
@@ -13,7 +11,6 @@ from collections.abc import Awaitable, Callable, Sequence
 from concurrent.futures import Future
 from enum import IntEnum
 from http.client import HTTPException
-from typing import TypeVar
 from urllib.request import Request
 
 from .addresses import Addresses
@@ -22,8 +19,6 @@ from .connections import send
 
 OWN_TIMEOUT_S = 2.0
 OTHER_TIMEOUT_S = 5.0
-
-Result = TypeVar("Result")
 
 
 class Health(IntEnum):
@@ -46,7 +41,7 @@ class Failover:
         if announced and source == self.url:
             self._addresses.learn(announced, source)
 
-    async def supervise(self, attempt: Awaitable[Result]) -> Result:
+    async def supervise[Result](self, attempt: Awaitable[Result]) -> Result:
         """Awaits a request. Raises `TimeoutError` if it is overdue and the client has left its server."""
         url = self.url
         task = asyncio.ensure_future(attempt)
@@ -102,7 +97,7 @@ def _read_health(url: str, timeout_s: float) -> Health:
     return Health.UNREADY if "Cut-Off" in headers else Health.READY
 
 
-def run_detached(call: Callable[[], Result]) -> asyncio.Future[Result]:
+def run_detached[Result](call: Callable[[], Result]) -> asyncio.Future[Result]:
     """Uses a daemon thread, so that a request that hangs on a frozen server does not keep the program from exiting."""
     result: Future[Result] = Future()
     result.set_running_or_notify_cancel()

@@ -1,12 +1,9 @@
 """One WebSocket connection of a session, from the attempt to open it until it is closed."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re
 from collections.abc import Callable
-from typing import Any
 
 import websockets
 
@@ -69,7 +66,7 @@ class Line:
                 close_timeout=1,
                 max_size=MESSAGE_BYTES_MAX,
             )
-        except (OSError, asyncio.TimeoutError, websockets.WebSocketException) as error:
+        except (OSError, websockets.WebSocketException) as error:
             self.failure = error
             self._report_loss(*BROKEN)
             return
@@ -86,7 +83,7 @@ class Line:
             writer.cancel()
             await socket.close(self._close_code)
 
-    async def _read(self, socket: Any) -> None:
+    async def _read(self, socket: websockets.ClientConnection) -> None:
         if socket.subprotocol != SUBPROTOCOL and not self._is_closed:
             self._on_frame(self, None)
         while not self._is_closed:
@@ -96,7 +93,7 @@ class Line:
                 if not self._is_closed:
                     self._on_frame(self, one)
 
-    async def _write(self, socket: Any) -> None:
+    async def _write(self, socket: websockets.ClientConnection) -> None:
         try:
             while True:
                 await socket.send(json.dumps(await self._outbox.get(), separators=(",", ":")))
@@ -109,7 +106,7 @@ class Line:
             self._on_lost(self, reason, retry)
 
 
-def _decode(message: Any) -> Frame | None:
+def _decode(message: str | bytes) -> Frame | None:
     try:
         frame = json.loads(message)
     except ValueError:

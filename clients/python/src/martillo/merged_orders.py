@@ -4,8 +4,6 @@ A caller's batch is never split, and a merged batch that arrives twice does no m
 Source: docs/internals/spec.md CLIENT27.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 from typing import Any

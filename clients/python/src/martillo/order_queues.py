@@ -6,8 +6,6 @@ response, is not placed. None is sent again once it is twice `timeout_s` old.
 Source: docs/internals/spec.md CLIENT27, CLIENT80.
 """
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Awaitable, Callable

@@ -1,7 +1,5 @@
 """The error for a request that the server has refused."""
 
-from __future__ import annotations
-
 from typing import Any
 
 

@@ -7,8 +7,6 @@ One socket is in use, and late frames from an abandoned socket are dropped. Whil
 tries a second one. Source: docs/internals/spec.md CLIENT1 to CLIENT23, CLIENT45 to CLIENT49.
 """
 
-from __future__ import annotations
-
 import asyncio
 import inspect
 import logging
@@ -18,7 +16,7 @@ import time
 import uuid
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, Self
 
 from .addresses import Addresses
 from .bids import ClientError, PendingBids
@@ -134,7 +132,7 @@ class Session:
         self._is_early = False
         self._is_first = asyncio.Event()
 
-    async def __aenter__(self) -> Session:
+    async def __aenter__(self) -> Self:
         self._connect()
         return self
 
@@ -261,8 +259,9 @@ class Session:
 
     async def _fetch_token(self, pending: Awaitable[str | None]) -> None:
         try:
-            token = await asyncio.wait_for(pending, TOKEN_S)
-            # Before Python 3.12, `wait_for` can swallow the cancellation by `_end`.
+            async with asyncio.timeout(TOKEN_S):
+                token = await pending
+            # The application's function may have caught the cancellation by `_end`.
             if self.state.name != "closed":
                 self._connect_with(token)
         except Exception:

@@ -5,8 +5,6 @@ response and no watch, and when all servers are cut off, no client moves. After 
 here until the pending bids are answered. Source: docs/internals/spec.md CLIENT47, CLIENT48.
 """
 
-from __future__ import annotations
-
 import asyncio
 import random
 from collections.abc import Callable

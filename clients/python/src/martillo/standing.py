@@ -5,8 +5,6 @@ so each counts by its `seq`. A public event can take a lead away, but only the s
 event leaves in doubt stays marked until the server has stated it. Source: docs/internals/spec.md CLIENT51.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 Frame = dict[str, Any]

@@ -4,8 +4,6 @@ The estimate is an offset from the local monotonic clock, so a jump of the wall 
 countdown. Source: docs/internals/spec.md CLIENT3, CLIENT13, CLIENT17.
 """
 
-from __future__ import annotations
-
 import random
 import time
 

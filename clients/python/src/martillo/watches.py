@@ -5,8 +5,6 @@ or a reconnect, the session subscribes again from the last event.
 Source: docs/internals/spec.md CLIENT10 to CLIENT12, CLIENT16, CLIENT22, CLIENT23.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from collections.abc import AsyncIterator, Callable
@@ -139,7 +137,7 @@ def _edited(view: Frame, event: Frame) -> Frame:
 def _ended(view: Frame, event: Frame) -> Frame:
     if event["type"] == "auction_sold":
         price, winner = event["hammerPrice"], event["winner"]
-        units = {name: event[name] for name in ("allocations", "onPaper") if name in event}
+        units: Frame = {name: event[name] for name in ("allocations", "onPaper") if name in event}
         sold = {"status": "sold", "price": price, "highBidder": winner, "buyNow": None}
         return {**sold, "hammerPrice": price, "winner": winner, **units}
     status = "passed" if event["type"] == "auction_passed" else "cancelled"
@@ -300,7 +298,7 @@ class Subscription:
         self.end()
 
     def resumed(self, frame: Frame) -> None:
-        seq = int(frame.get("youSeq", frame["seq"]))
+        seq = int(frame["youSeq" if "youSeq" in frame else "seq"])
         if not self._is_quiet or self._is_late:
             self._due_seq = seq
         self.is_asking = self._is_quiet = self._is_snapshot_due = False
