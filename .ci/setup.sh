@@ -2,6 +2,12 @@
 # Source it from the root of a checkout: `. .ci/setup.sh`, or `. .ci/setup.sh peers` to add those of `npm run test:peers`.
 # Needs bash on Debian or Ubuntu, and root or sudo when something is missing. Ubuntu has no packages of Chromium and Firefox ESR,
 # so there it needs Google Chrome and Firefox to be installed, as they are on GitHub's runners.
+# The `python3` on the PATH must be Python 3.15 or later.
+
+if ! python3 -c 'import sys; sys.exit(sys.version_info < (3, 15))'; then
+  echo 'The tests need Python 3.15 or later. Put it on the PATH as python3, and run this again.' >&2
+  return 1
+fi
 
 as_root=(env DEBIAN_FRONTEND=noninteractive)
 [ "$(id -u)" = 0 ] || as_root=(sudo "${as_root[@]}")
@@ -18,10 +24,6 @@ command -v curl >/dev/null || need+=(curl)
 [ -x /usr/sbin/ip ] || [ -x /sbin/ip ] || need+=(iproute2)
 command -v xz >/dev/null || need+=(xz-utils)
 command -v openssl >/dev/null || need+=(openssl)
-/usr/bin/python3 -c 'import websockets' 2>/dev/null || need+=(python3-websockets)
-/usr/bin/python3 -c 'import urllib3' 2>/dev/null || need+=(python3-urllib3)
-/usr/bin/python3 -c 'import ensurepip' 2>/dev/null || need+=(python3-venv)
-/usr/bin/python3 -c 'import mypy' 2>/dev/null || need+=(mypy)
 # The alert rules are tested with promtool, and one of them with a running Prometheus.
 { command -v promtool && command -v prometheus; } >/dev/null || need+=(prometheus)
 command -v hledger >/dev/null || need+=(hledger)
@@ -80,6 +82,11 @@ if ! command -v kubectl >/dev/null; then
   micromamba create --yes --quiet --prefix "$tools" --channel conda-forge kubernetes-client
   export PATH=$PATH:$tools/bin
 fi
+# The tests run the first python3 on the PATH (tests/support/python.ts).
+tools=$(mktemp -d)
+python3 -m venv "$tools"
+"$tools/bin/pip" install --quiet --disable-pip-version-check urllib3 websockets mypy
+export PATH=$tools/bin:$PATH
 wait "$npm_ci"
 npm run --silent tool -- extras
 if [ "${1:-}" = peers ]; then npm run --silent tool -- pulsar:fetch; fi

@@ -11,6 +11,7 @@ import { tag, type } from '../../clients/fix/tags.ts'
 import { FixClient } from '../../clients/fix/testing/client.ts'
 import type { SingleRequest } from '../../protocol/exchange/exchange.ts'
 import { freePort, spawnMartillo, until } from '../../tests/support/processes.ts'
+import { python } from '../../tests/support/python.ts'
 import type { Build } from '../baseline.ts'
 
 export interface Quoter {
@@ -76,7 +77,7 @@ asyncio.run(main())
 
 async function openPythonQuoter({ build, marketId, token, url }: QuoterOptions): Promise<Quoter> {
   const env = { PYTHONPATH: join(build.sources, 'clients/python/src'), TOKEN: token }
-  const child = spawn('/usr/bin/python3', ['-B', '-c', pythonQuoter, url], {
+  const child = spawn(python, ['-B', '-c', pythonQuoter, url], {
     env,
     stdio: ['pipe', 'pipe', 'inherit'],
   })

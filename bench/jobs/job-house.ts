@@ -5,10 +5,10 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { listProcessTree } from '../../tests/support/process-tree.ts'
 import { builtMain, collect, type House, root, succeeded } from '../../tests/support/processes.ts'
+import { python } from '../../tests/support/python.ts'
 import { Api } from '../old-house/api.ts'
 import { cpuMsOf, readExitedChildrenMs, readPeakBytes } from '../usage.ts'
 
-const python = '/usr/bin/python3'
 const sampleEveryMs = 20
 /** A server counts as idle once it uses no more than `idleCpuMsMax` in this time. */
 const idleForMs = 400

@@ -1,42 +1,13 @@
 /** Runs every scenario, and the golden frames, against each SDK in this repository. */
-import { spawnSync } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { goldenFrames } from '../../tests/support/golden-frames.ts'
-import { hasTool } from '../../tests/support/processes.ts'
+import { canRunPythonClient, python } from '../../tests/support/python.ts'
 import { Driver } from './driver.ts'
 import { scenarios } from './scenarios.ts'
 import { ScriptedHouse } from './scripted-house.ts'
 
 const pathOf = (path: string): string => fileURLToPath(new URL(path, import.meta.url))
-
-/**
- * Finds a system Python that has the client's packages, or else installs them in a temporary virtual
- * environment.
- */
-function pythonWithSockets(): string | undefined {
-  const has = (one: string): boolean => spawnSync(one, ['-c', 'import urllib3, websockets']).status === 0
-  const found = ['python3', '/usr/bin/python3'].find(has)
-  if (found !== undefined) return found
-  const quiet = { stdio: 'ignore', timeout: 120_000 } as const
-  const isMade = spawnSync('python3', ['-m', 'venv', folder], quiet).status === 0
-  const own = join(folder, 'bin', 'python')
-  const install = ['-m', 'pip', 'install', '-q', 'urllib3', 'websockets']
-  return isMade && spawnSync(own, install, quiet).status === 0 ? own : undefined
-}
-
-const folder = mkdtempSync(join(tmpdir(), 'martillo-python-'))
-afterAll(() => rmSync(folder, { recursive: true, force: true }))
-const python = pythonWithSockets()
-const hasPython = hasTool('Python with urllib3 and websockets', python ?? 'python3', [
-  '-c',
-  'import urllib3, websockets',
-])
-if (!hasPython)
-  console.log('clients/python LEFT OUT: Python 3.10 with urllib3 and websockets, or PyPI, is missing')
 
 const sdks = [
   {
@@ -46,8 +17,8 @@ const sdks = [
   },
   {
     name: 'clients/python',
-    command: [python ?? '', pathOf('../python/conformance_driver.py')],
-    isHere: hasPython,
+    command: [python, pathOf('../python/conformance_driver.py')],
+    isHere: canRunPythonClient(),
   },
 ]
 

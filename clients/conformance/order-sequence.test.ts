@@ -19,7 +19,7 @@ import type { BatchBody } from '../../protocol/exchange/exchange-answers.ts'
 import { Backlog } from '../../server/engine/limits/backlog.ts'
 import { openMarket } from '../../server/testing/market.ts'
 import { TestHouse } from '../../server/testing/test-server.ts'
-import { hasTool } from '../../tests/support/processes.ts'
+import { canRunPythonClient, python } from '../../tests/support/python.ts'
 import { openSlowLine } from '../../tests/support/slow-line.ts'
 import { nodeTransport } from '../cli/index.ts'
 import { startVerb } from '../cli/testing/harness.ts'
@@ -29,11 +29,7 @@ import { type } from '../fix/tags.ts'
 import { FixClient } from '../fix/testing/client.ts'
 
 const seed = Number(process.env['TEST_SEED'] ?? 1)
-const python = '/usr/bin/python3'
-const hasPython = hasTool('python3-urllib3 and python3-websockets', python, [
-  '-c',
-  'import urllib3, websockets',
-])
+const hasPython = canRunPythonClient()
 const timeout = 120_000
 const platform = { clock: systemClock, random: Math.random, newId: randomUUID }
 

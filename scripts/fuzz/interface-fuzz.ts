@@ -4,7 +4,7 @@
  * It sends valid and invalid requests. An undocumented field or status is a failure, and so is any 5xx. About
  * half of the ids in requests exist, so that it tests more than refusals.
  *
- * Needs `npm run build`, Python 3.10 and PyPI; without them it exits with 77, which counts as skipped. Source:
+ * Needs `npm run build`, Python 3.15 and PyPI; without them it exits with 77, which counts as skipped. Source:
  * docs/internals/spec.md HTTP30.
  */
 import { spawnSync } from 'node:child_process'
@@ -13,6 +13,7 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { houseHttp } from '../../tests/support/bidder.ts'
 import { removeFolder, startHouse, temporaryFolder } from '../../tests/support/processes.ts'
+import { python } from '../../tests/support/python.ts'
 import { openApi } from '../documents/openapi.ts'
 import type { Json } from '../documents/schemas.ts'
 
@@ -134,14 +135,14 @@ const bin = join(folder, 'python', 'bin')
 function isInstalled(): boolean {
   const quiet = { stdio: 'ignore', timeout: 300_000 } as const
   return (
-    spawnSync('python3', ['-m', 'venv', join(folder, 'python')], quiet).status === 0 &&
+    spawnSync(python, ['-m', 'venv', join(folder, 'python')], quiet).status === 0 &&
     spawnSync(join(bin, 'pip'), ['install', '-q', `schemathesis==${version}`], quiet).status === 0
   )
 }
 
 if (!isInstalled()) {
   removeFolder(folder)
-  console.log('interface:fuzz LEFT OUT: schemathesis cannot be installed here (Python 3.10 and PyPI)')
+  console.log('interface:fuzz LEFT OUT: schemathesis cannot be installed here (Python 3.15 and PyPI)')
   process.exit(process.env['TEST_REQUIRE_TOOLS'] === '1' ? 1 : 77)
 }
 // The setup operations would connect to the hosts in generated requests.

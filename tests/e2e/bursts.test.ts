@@ -13,13 +13,10 @@ import { folderForTest, houseForTest } from '../support/backups.ts'
 import { houseHttp, openSession } from '../support/bidder.ts'
 import { carriers } from '../support/carriers.ts'
 import { goldenFrames } from '../support/golden-frames.ts'
-import { call, hasTool, root } from '../support/processes.ts'
+import { call, root } from '../support/processes.ts'
+import { canRunPythonClient, python } from '../support/python.ts'
 
-const python = '/usr/bin/python3'
-const hasPython = hasTool('python3-urllib3 and python3-websockets', python, [
-  '-c',
-  'import urllib3, websockets',
-])
+const hasPython = canRunPythonClient()
 const bidderCount = 20
 const bidsEach = 30
 

@@ -1,4 +1,4 @@
-/** When the Python client reuses a connection, and when it opens a new one. Skipped without python3-urllib3 and python3-websockets. */
+/** When the Python client reuses a connection, and when it opens a new one. Skipped without Python 3.15, urllib3 and websockets. */
 import { execFile, execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
@@ -9,9 +9,9 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, onTestFinished, test } from 'vitest'
 import { hasTool, removeFolder, root, temporaryFolder } from '../support/processes.ts'
+import { canRunPythonClient, python } from '../support/python.ts'
 
-const python = '/usr/bin/python3'
-const here = hasTool('python3-urllib3 and python3-websockets', python, ['-c', 'import urllib3, websockets'])
+const here = canRunPythonClient()
 const hasOpenssl = hasTool('openssl', 'openssl', ['version'])
 
 /** The program moves the wall clock by setting `now_s`. */
@@ -58,13 +58,18 @@ for _ in range(100):
   expect(new Set(ports).size).toBe(2)
 })
 
-test.runIf(here)('CLIENT14 Python gives an upload a connection with its own timeout', async () => {
+test.runIf(here)('CLIENT14 Python gives an upload its longer timeout on a kept connection', async () => {
+  // The body is larger than the sockets' buffers, so the client cannot send it until the server reads.
+  const port = await serve((request, response) => {
+    request.on('end', () => respondWithPort(request, response)).pause()
+    setTimeout(() => request.resume(), request.method === 'POST' ? 2_500 : 0)
+  })
+
   const ports = await run(`
-house = House("http://127.0.0.1:${await serve(respondWithPort)}")
+house = House("http://127.0.0.1:${port}", timeout_s=2)
 print(asyncio.run(house.get("/")))
-print(asyncio.run(house.request("POST", "/photos", body=bytes(20_000))))
-print(asyncio.run(house.get("/")))`)
-  expect(findFirstUses(ports)).toEqual([0, 1, 0])
+print(asyncio.run(house.request("POST", "/photos", body=bytes(32_000_000))))`)
+  expect(findFirstUses(ports)).toEqual([0, 0])
 })
 
 test.runIf(here)(

@@ -1,6 +1,6 @@
 /**
- * An independent client, Debian's python3-websockets, bids over the JSON subprotocol
- * (tests/e2e/python_client.py), and our own Python client runs a sale. Skipped without python3-urllib3 and python3-websockets.
+ * An independent client, written with Python's websockets, bids over the JSON subprotocol
+ * (tests/e2e/python_client.py), and our own Python client runs a sale. Skipped without Python 3.15, urllib3 and websockets.
  */
 import { execFile, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -13,10 +13,10 @@ import { promisify } from 'node:util'
 import { extractText } from 'unpdf'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { type House, hasTool, removeFolder, root, startHouse, temporaryFolder } from '../support/processes.ts'
+import { canRunPythonClient, hasPythonWith, python } from '../support/python.ts'
 
-const python = '/usr/bin/python3'
-const here = hasTool('python3-urllib3 and python3-websockets', python, ['-c', 'import urllib3, websockets'])
-const hasMypy = hasTool('mypy', python, ['-c', 'import mypy'])
+const here = canRunPythonClient()
+const hasMypy = hasPythonWith('mypy')
 const hasOpenssl = hasTool('openssl', 'openssl', ['version'])
 const dataDir = temporaryFolder()
 let house: House | undefined
@@ -29,25 +29,28 @@ afterAll(async () => {
   removeFolder(dataDir)
 })
 
-test.runIf(here)('python3-websockets subscribes, bids, is outbid and resumes without a gap', async () => {
-  const child = spawn(python, [
-    join(root, 'tests/e2e/python_client.py'),
-    house?.url ?? '',
-    join(dataDir, 'operator.token'),
-  ])
-  let output = ''
-  let errors = ''
-  child.stdout.on('data', (chunk) => {
-    output += chunk
-  })
-  child.stderr.on('data', (chunk) => {
-    errors += chunk
-  })
-  const code = await new Promise((resolve) => child.on('close', resolve))
-  expect(errors).toBe('')
-  expect(code).toBe(0)
-  expect(JSON.parse(output)).toMatchObject({ ok: true, bids: 3 })
-})
+test.runIf(here)(
+  'a plain websockets client subscribes, bids, is outbid and resumes without a gap',
+  async () => {
+    const child = spawn(python, [
+      join(root, 'tests/e2e/python_client.py'),
+      house?.url ?? '',
+      join(dataDir, 'operator.token'),
+    ])
+    let output = ''
+    let errors = ''
+    child.stdout.on('data', (chunk) => {
+      output += chunk
+    })
+    child.stderr.on('data', (chunk) => {
+      errors += chunk
+    })
+    const code = await new Promise((resolve) => child.on('close', resolve))
+    expect(errors).toBe('')
+    expect(code).toBe(0)
+    expect(JSON.parse(output)).toMatchObject({ ok: true, bids: 3 })
+  },
+)
 
 test.runIf(here)('CLIENT14 Python resends a read once if its connection was closed', async () => {
   const paths: unknown[] = []

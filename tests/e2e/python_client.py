@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A client that nobody here wrote the library of: Debian's python3-websockets, JSON subprotocol.
+"""A client that uses only the websockets library and the JSON subprotocol.
 
 usage: python_client.py URL OPERATOR_TOKEN_FILE
 
@@ -54,7 +54,7 @@ async def connect(url, token):
     socket = await websockets.connect(
         url.replace("http", "ws", 1) + "/ws",
         subprotocols=["martillo.v1.json"],
-        extra_headers={"Authorization": "Bearer " + token},
+        additional_headers={"Authorization": "Bearer " + token},
         max_size=2**20,
     )
     assert socket.subprotocol == "martillo.v1.json", socket.subprotocol

@@ -8,13 +8,10 @@ import { connect, connectHttp } from '../../clients/node/index.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { TestHouse } from '../../server/testing/test-server.ts'
-import { hasTool, removeFolder, root, temporaryFolder } from '../support/processes.ts'
+import { removeFolder, root, temporaryFolder } from '../support/processes.ts'
+import { canRunPythonClient, python } from '../support/python.ts'
 
-const python = '/usr/bin/python3'
-const hasPython = hasTool('python3-urllib3 and python3-websockets', python, [
-  '-c',
-  'import urllib3, websockets',
-])
+const hasPython = canRunPythonClient()
 
 async function openHouse(serverUrls: string[] = []): Promise<TestHouse> {
   const house = await TestHouse.open({ clock: systemClock, settings: { serverUrls } })

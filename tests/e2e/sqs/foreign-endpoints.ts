@@ -8,6 +8,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { collect, freePort, until } from '../../support/processes.ts'
+import { python } from '../../support/python.ts'
 import type { SqsEndpoint } from './tried-queue.ts'
 
 export interface ForeignEndpoint {
@@ -92,7 +93,7 @@ async function startMoto(folder: string): Promise<RunningEndpoint | undefined> {
   mkdirSync(folder, { recursive: true })
   const bin = join(folder, 'python/bin')
   const isInstalled =
-    (await ran('python3', ['-m', 'venv', 'python'], folder)) &&
+    (await ran(python, ['-m', 'venv', 'python'], folder)) &&
     (await ran(join(bin, 'pip'), ['install', '-q', `moto==${motoVersion}`, 'flask', 'flask-cors'], folder))
   return isInstalled ? await runMoto(join(bin, 'moto_server'), folder) : undefined
 }
