@@ -2,9 +2,10 @@
 #   docker build -t martillo .
 #   docker run -p 8080:8080 -v martillo:/data martillo
 #   docker run -p 8080:8080 -p 7400:7400 -v martillo:/data martillo start --member-address HOST:7400 --join INVITATION
-# BASE needs glibc 2.38 (uWebSockets.js) and Node 24.6 (--max-old-space-size-percentage in k8s/). A release build gives its digest:
-#   docker build --build-arg BASE=node:24-trixie-slim@sha256:… .
-ARG BASE=node:24-trixie-slim
+# BASE needs glibc 2.38 (uWebSockets.js) and Node 24.6 or later (--max-old-space-size-percentage in k8s/).
+# A release build gives its digest:
+#   docker build --build-arg BASE=node:26-trixie-slim@sha256:… .
+ARG BASE=node:26-trixie-slim
 
 FROM ${BASE} AS build
 WORKDIR /app

@@ -169,7 +169,7 @@ jobs:
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           # Trusted publishing needs npm 11.5.1 or later.
-          node-version: 24
+          node-version: 26
       - name: Publish the packages of the release
         env:
           GH_TOKEN: ${{ github.token }}

@@ -37,7 +37,7 @@ Builds the images, runs the overlay k8s/overlays/dev in containers, and breaks a
 root, podman with iptables and catatonit, nginx, kubectl or kustomize, and npm run build.
 
 Options:
-  --base IMAGE  what the images are built on, as node:24-trixie-slim where podman can pull it; default: one like it, made
+  --base IMAGE  what the images are built on, as node:26-trixie-slim where podman can pull it; default: one like it, made
                 by debootstrap and kept as ${standInBase}
   --seed S      of all chance; default: drawn and printed
   --json        one line of JSON

@@ -14,7 +14,7 @@ import { limits, podman, tryPodman } from './podman.ts'
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
 /** Built locally and reused by later runs. Remove it with `podman rmi`. */
-export const standInBase = 'localhost/martillo-base:trixie-node24'
+export const standInBase = 'localhost/martillo-base:trixie-node26'
 const certificates = '/etc/ssl/certs/ca-certificates.crt'
 
 /** Takes some minutes. It needs root, debootstrap, and the registries of Debian and npm. */
@@ -33,10 +33,11 @@ async function makeBase(env: NodeJS.ProcessEnv): Promise<void> {
     run('tar', '-xzf', join(packed, readdirSync(packed)[0] as string), '-C', to, '--strip-components=1')
   }
   try {
-    run('debootstrap', '--variant=minbase', '--include=ca-certificates', 'trixie', system)
+    // Node links against libatomic, which a minimal Debian lacks.
+    run('debootstrap', '--variant=minbase', '--include=ca-certificates,libatomic1', 'trixie', system)
     const local = join(system, 'usr/local')
     const npm = join(local, 'lib/node_modules/npm')
-    unpack(`node-linux-${process.arch}@24`, join(folder, 'node'))
+    unpack(`node-linux-${process.arch}@26`, join(folder, 'node'))
     copyFileSync(join(folder, 'node/bin/node'), join(local, 'bin/node'))
     unpack('npm@11', npm)
     for (const name of ['npm', 'npx'])

@@ -5,7 +5,7 @@ import { tryPodman } from '../../scripts/containers/podman.ts'
 import { userEnv } from './package.ts'
 import { hasTool } from './processes.ts'
 
-/** An image that podman can pull, such as `node:24-trixie-slim`. Without it, the base is assembled here, which needs root. */
+/** An image that podman can pull, such as `node:26-trixie-slim`. Without it, the base is assembled here, which needs root. */
 const givenBase = process.env['TEST_BASE_IMAGE']
 
 export const canBuildImages = (): boolean =>
