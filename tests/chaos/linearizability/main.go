@@ -7,7 +7,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"log"
+	"maps"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/anishathalye/porcupine"
@@ -52,11 +54,7 @@ func splitByAuction(history []porcupine.Operation) [][]porcupine.Operation {
 		id := op.Input.(operation).AuctionID
 		byAuction[id] = append(byAuction[id], op)
 	}
-	var parts [][]porcupine.Operation
-	for _, part := range byAuction {
-		parts = append(parts, part)
-	}
-	return parts
+	return slices.Collect(maps.Values(byAuction))
 }
 
 func main() {
