@@ -35,8 +35,8 @@ const tools = {
     'check and complete package-lock.json after npm install',
   ],
   'pulsar:fetch': [
-    'mvn --batch-mode --quiet --file tests/support/pulsar/pom.xml --global-settings tests/support/pulsar/settings.xml -DoutputDirectory=../../../node_modules/.cache/pulsar org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies',
-    'download the Pulsar broker for tests (needs Maven, and Java 17 or later)',
+    'mvn --batch-mode --quiet --file tests/support/pulsar/pom.xml --global-settings tests/support/pulsar/settings.xml -DoutputDirectory=../../../node_modules/.cache/pulsar org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies',
+    'download the Pulsar broker for tests (needs Maven 3.10 and Java 25)',
   ],
   'release:keep': [
     'tsx scripts/release/release-keep.ts',
