@@ -26,6 +26,7 @@ import {
 } from '../support/processes.ts'
 import { keptReleases, unpackRelease } from '../support/releases.ts'
 
+// Debian's QuickFIX 1.15 has dynamic exception specifications in its headers, which are errors from C++17 on.
 const compiler = ['-std=c++14', '-w']
 const include = `echo '#include <quickfix/Application.h>' | g++ ${compiler.join(' ')} -E -x c++ - >/dev/null`
 const here = hasTool('libquickfix-dev', 'sh', ['-c', include])
