@@ -2,7 +2,7 @@
 # Source it from the root of a checkout: `. .ci/setup.sh`, or `. .ci/setup.sh peers` to add those of `npm run test:peers`.
 # Needs bash on Debian or Ubuntu, and root or sudo when something is missing. Ubuntu has no packages of Chromium and Firefox ESR,
 # so there it needs Google Chrome and Firefox to be installed, as they are on GitHub's runners.
-# The `python3` on the PATH must be Python 3.15 or later.
+# Debian's languages are too old, so bring Python 3.15 as `python3`, Go 1.27, and for `peers` Java 25 with Maven.
 
 if ! python3 -c 'import sys; sys.exit(sys.version_info < (3, 15))'; then
   echo 'The tests need Python 3.15 or later. Put it on the PATH as python3, and run this again.' >&2
@@ -34,7 +34,6 @@ command -v kubectl >/dev/null || command -v micromamba >/dev/null || need+=(kube
 # For .ci/only-node.
 command -v bwrap >/dev/null || need+=(bubblewrap)
 # Go builds stripe-mock, and the checker of the linearizability test.
-command -v go >/dev/null || [ -x /usr/local/go/bin/go ] || need+=(golang-go)
 export PATH=$PATH:/usr/local/go/bin
 
 if [ "${1:-}" = peers ]; then
@@ -56,7 +55,6 @@ if [ "${1:-}" = peers ]; then
   [ -x /usr/lib/podman/aardvark-dns ] || need+=(aardvark-dns)
   [ -x /usr/sbin/iptables ] || need+=(iptables)
   command -v catatonit >/dev/null || need+=(catatonit)
-  command -v mvn >/dev/null || need+=(maven)
   command -v g++ >/dev/null || need+=(g++)
   [ -f /usr/include/quickfix/Application.h ] || need+=(libquickfix-dev)
 fi
