@@ -29,7 +29,7 @@ jobs:
           cache: npm
       - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
         with:
-          python-version: '3.15'
+          python-version: "3.15"
       - run: .github/prepare-runner.sh
       - run: .ci/only-node npm test
       - run: npm run test:all -- --skip-quick

@@ -48,6 +48,7 @@ it.runIf(hasBash)(
       'sudo',
       'id',
       'npm',
+      'python3',
       'stripe-mock',
       'google-chrome',
       'firefox',
@@ -63,7 +64,7 @@ it.runIf(hasBash)(
       encoding: 'utf8',
     })
     const installed = /apt-get install.*/.exec(stderr)?.[0]
-    expect(installed).toContain('maven')
+    expect(installed).toContain('podman')
     expect(installed).not.toMatch(/firefox|chromium/)
   },
 )
