@@ -9,7 +9,8 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Command } from 'commander'
-import { Webhook } from 'standardwebhooks'
+import type { Webhook } from 'standardwebhooks'
+import { openWebhook } from '../../lib/runtime/webhook-secret.ts'
 import { asBidOn } from '../../protocol/auctions/lot-prices.ts'
 import { type NotificationEvent, notificationKinds } from '../../protocol/auctions/notifications.ts'
 import { formatAmount, formatBid } from './amounts.ts'
@@ -133,7 +134,7 @@ function webhookOf(secret: string): Webhook {
     throw usageFailure(
       'not a webhook secret: use the value starting with whsec_ that `martillo buyer add` printed',
     )
-  return new Webhook(secret)
+  return openWebhook(secret)
 }
 
 async function bodyOf(request: IncomingMessage): Promise<string> {

@@ -1,5 +1,5 @@
 /** The entry point `martillo/webhooks`: checks and reads a delivery to a site's webhook. */
-import { Webhook } from 'standardwebhooks'
+import { openWebhook } from '../../lib/runtime/webhook-secret.ts'
 import type { SiteEvent } from '../../protocol/office/billing/marketplace.ts'
 
 export type { LotEvent, MoneyEvent, SiteEvent } from '../../protocol/office/billing/marketplace.ts'
@@ -23,6 +23,6 @@ export function readWebhook(secret: string, body: string | Uint8Array, headers: 
 
   const text = typeof body === 'string' ? body : new TextDecoder().decode(body)
   const named = typeof headers.entries === 'function' ? Object.fromEntries(headers.entries()) : headers
-  const delivery = new Webhook(secret).verify(text, named as Record<string, string>)
+  const delivery = openWebhook(secret).verify(text, named as Record<string, string>)
   return (delivery as { readonly data: SiteEvent }).data
 }

@@ -4,8 +4,10 @@
  * Invariant: only a report with a fresh, valid signature changes an order, and none changes an order that has ended.
  * Source: Standard Webhooks; docs/guides/integrate.md; docs/internals/spec.md AFTER21, AFTER44.
  */
-import { Webhook } from 'standardwebhooks'
+
+import type { Webhook } from 'standardwebhooks'
 import { z } from 'zod'
+import { openWebhook } from '../../../lib/runtime/webhook-secret.ts'
 import type { OrderAccounting } from '../books/books.ts'
 import { hasSaleToKeep, parkRefusal, reportRefusal } from '../books/carrier-refusal.ts'
 import { readStandingOf } from '../books/gate.ts'
@@ -25,7 +27,7 @@ export function listenForCarrier(
   options: ListenOptions,
   books?: OrderAccounting,
 ): Promise<Listener> {
-  const webhook = new Webhook(secret)
+  const webhook = openWebhook(secret)
   return listen(options, {
     bodyBytesMax: 4_096,
     requestsPerSecond: 200,
