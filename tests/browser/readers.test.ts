@@ -231,17 +231,15 @@ describe.runIf(here)('a guest with text at 200%', () => {
     await waitForText(page, 'You are in the lead')
     const heard = await listenToPage(page)
 
+    // The simulated providers may have taken the payment and packed the lot by then.
+    const reopening = { reason: 'A bid was missed', override: ['paid', 'shipping'] }
     for (const [action, news] of [
       ['close', 'You won'],
       ['reopen', 'Reopened'],
       ['pause', 'Paused'],
       ['resume', 'The auction has resumed'],
     ] as const) {
-      await operator.send(
-        'POST',
-        `/auctions/${globe}/${action}`,
-        action === 'reopen' ? { reason: 'A bid was missed' } : {},
-      )
+      await operator.send('POST', `/auctions/${globe}/${action}`, action === 'reopen' ? reopening : {})
       await expect.poll(heard).toContain(`A library globe: ${news}`)
     }
   })
