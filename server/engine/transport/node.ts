@@ -205,6 +205,9 @@ class NodeEdge<SocketSession> implements Edge {
       // Bodies have a deadline of their own, in `readBody`.
       requestTimeout: 0,
       connectionsCheckingInterval: 1000,
+      // Any other upgrade stays a plain request. Older versions of Node ignore this option, and use `#answerUpgrade`.
+      shouldUpgradeCallback: (message: IncomingMessage): boolean =>
+        message.method === 'CONNECT' || isWebSocketRequest(message, options.socketPath),
     }
     const server =
       options.tls === undefined
@@ -229,11 +232,11 @@ class NodeEdge<SocketSession> implements Edge {
     server.on('checkExpectation', (message, response) => answer(message, response))
     server.on('upgrade', (message, socket, head) => {
       socket.on('error', () => undefined)
-      this.#inTurn(socket, () => this.#upgrade(message, socket, head))
+      this.#inTurn(message.socket, () => this.#upgrade(message, socket, head))
     })
     server.on('connect', (message, socket, head) => {
       socket.on('error', () => undefined)
-      this.#inTurn(socket, () => this.#answerUpgrade(message, socket, head))
+      this.#inTurn(message.socket, () => this.#answerUpgrade(message, socket, head))
     })
     server.on('clientError', (error, socket) => this.#guard(socket, () => this.#refuse(error, socket)))
     this.#server = server
@@ -386,7 +389,7 @@ class NodeEdge<SocketSession> implements Edge {
     }
   }
 
-  /** Serves an upgrade to any other protocol as a plain request. Node leaves its body unread. */
+  /** Serves a CONNECT, or an upgrade to any other protocol, as a plain request. Node leaves its body unread. */
   #answerUpgrade(message: IncomingMessage, socket: Duplex, head: Buffer): void {
     const length = Number(message.headers['content-length'] ?? 0)
     if (message.headers['transfer-encoding'] !== undefined || !Number.isSafeInteger(length)) {
