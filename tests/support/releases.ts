@@ -169,16 +169,23 @@ export function unpackBuild(build: Build, version: string, folder: string): stri
 }
 
 /**
- * Unpacks the build of a release fixture. Throws if the installed version of a package that it needs is
- * incompatible with the version it was built with.
+ * Unpacks the build of a release fixture. If the installed version of a package that it needs is incompatible with the version
+ * it was built with, it gets an alias such as `pdfkit-0.21`. Throws if there is none.
  */
 export function unpackRelease({ version, packages }: Release, folder: string): string {
   for (const [name, needed] of Object.entries(packages)) {
     const found = installed(name)
-    if (lineOf(found) !== lineOf(needed))
+    if (lineOf(found) === lineOf(needed)) continue
+
+    const alias = `${name}-${lineOf(needed)}`
+    const source = join(root, 'node_modules', alias)
+    if (!existsSync(source))
       throw new Error(
-        `release ${version} needs ${name} ${needed}, and ${found} is installed: install the former beside it, under another name, and link it here`,
+        `release ${version} needs ${name} ${needed}, and ${found} is installed: install the former as ${alias}`,
       )
+    const link = join(folder, 'dist/node_modules', name)
+    mkdirSync(dirname(link), { recursive: true })
+    symlinkSync(source, link)
   }
   const build: Build = new Map(JSON.parse(readPart(version, 'build').toString('utf8')))
   return unpackBuild(build, version, folder)
