@@ -5,7 +5,7 @@
 import { once } from 'node:events'
 import { createServer, request } from 'node:http'
 import { type AddressInfo, connect } from 'node:net'
-import { pipeline } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
 
 const host = '127.0.0.1'
 
@@ -17,7 +17,10 @@ export async function prefixProxy(prefix: string, port: number): Promise<{ url: 
     if (path === undefined) return void answer.writeHead(404).end()
     const onward = request(
       { host, port, path, method: asked.method, headers: asked.headers, agent: false },
-      (given) => pipeline(given, answer.writeHead(given.statusCode ?? 502, given.headers), () => undefined),
+      (given) =>
+        pipeline(given, answer.writeHead(given.statusCode ?? 502, given.headers)).catch(() =>
+          given.destroy(),
+        ),
     )
     asked.pipe(onward).on('error', () => answer.destroy())
   })
@@ -26,7 +29,9 @@ export async function prefixProxy(prefix: string, port: number): Promise<{ url: 
     const onward = connect(port, host)
     const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`)
     onward.write(`GET ${pathOf(url)} HTTP/1.1\r\n${lines.join('')}\r\n`)
-    pipeline(socket, onward, socket, () => socket.destroy())
+    pipeline(socket, onward, socket)
+      .catch(() => undefined)
+      .finally(() => socket.destroy())
   })
   await once(server.listen(0, host), 'listening')
   return {

@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { createServer, request } from 'node:http'
 import { type AddressInfo, connect } from 'node:net'
-import { pipeline } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
 
 export interface SocketBlocker {
   readonly url: string
@@ -17,7 +17,7 @@ export async function startSocketBlocker(serverUrl: string): Promise<SocketBlock
   const proxy = createServer((asked, answer) => {
     const { headers, method, url: path } = asked
     const onward = request({ host, port, path, method, headers, agent: false }, (given) =>
-      pipeline(given, answer.writeHead(given.statusCode ?? 502, given.headers), () => undefined),
+      pipeline(given, answer.writeHead(given.statusCode ?? 502, given.headers)).catch(() => given.destroy()),
     )
     asked.pipe(onward).on('error', () => answer.destroy())
   })
@@ -27,7 +27,9 @@ export async function startSocketBlocker(serverUrl: string): Promise<SocketBlock
     const onward = connect(Number(port), host)
     const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`)
     onward.write(`GET ${url} HTTP/1.1\r\n${lines.join('')}\r\n`)
-    pipeline(socket, onward, socket, () => socket.destroy())
+    pipeline(socket, onward, socket)
+      .catch(() => undefined)
+      .finally(() => socket.destroy())
   })
 
   await once(proxy.listen(0, '127.0.0.1'), 'listening')

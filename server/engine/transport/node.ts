@@ -129,7 +129,7 @@ class NodeExchange implements HttpExchange {
   answer({ status, headers, body, stream, isLast = false }: HttpAnswer): void {
     const response = this.#response
     this.#response = undefined
-    if (response === undefined) return void stream?.destroy()
+    if (response === undefined || response.destroyed) return void stream?.destroy()
     if (stream !== undefined) {
       // No `Connection: close` here: some clients would then take a dropped connection for the end of the body.
       response.setTimeout(streamIdleMs, () => response.destroy())
