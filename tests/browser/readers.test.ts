@@ -231,8 +231,8 @@ describe.runIf(here)('a guest with text at 200%', () => {
     await waitForText(page, 'You are in the lead')
     const heard = await listenToPage(page)
 
-    // The simulated providers may have taken the payment and packed the lot by then.
-    const reopening = { reason: 'A bid was missed', override: ['paid', 'shipping'] }
+    // The simulated providers may have taken the payment and delivered the lot by then.
+    const reopening = { reason: 'A bid was missed', override: ['paid', 'shipping', 'collected'] }
     for (const [action, news] of [
       ['close', 'You won'],
       ['reopen', 'Reopened'],
