@@ -60,7 +60,9 @@ const billBody = z.strictObject({
   title: text,
   currency,
   lines: list(invoiceLineBody).describe('Everything that the guest has bought or pledged, invoiced or not'),
-  balance: z.int().describe('What the guest owes now, without `feeCover`. Negative if a refund is due'),
+  balance: z
+    .int()
+    .describe('What the guest is asked to pay now, without `feeCover`. Negative if only a refund is due'),
   position: positionBody,
   settled: z.int().describe('What payments, deposits, credits and write-offs take off the sum of the lines'),
   credited: amount.exactOptional().describe('The part of `settled` that comes from credit notes'),

@@ -389,6 +389,27 @@ describe.runIf(hasChromium())('card pages', () => {
     await recordPayment(http, invoiceId, { amount: 5_000, method: 'cash' })
   })
 
+  test('INVOICE20 a bill asks for a written-off debt, and lists a credit as a separate refund', async () => {
+    const { id, invoiceId } = await sell('Ada', 30_000, { title: 'Jugs' })
+    await recordPayment(http, invoiceId, { amount: 30_000, method: 'cash' })
+    await http.createLot(id, { lot: '2', title: 'Jug', openingBid: 10_000, durationMs: 600_000 })
+    await houseHttp(house.url, tokens.Ada).placeBid({ auctionId: lotIdOf(id, '2'), amount: 10_000 })
+    await http.manage(lotIdOf(id, '2'), 'close')
+    const debt = (await issueInvoices(http, id, { send: false })).invoices.at(-1)
+    await http.send('POST', `/invoices/${debt?.id}/write-off`, { reason: 'Gone away' })
+    await http.send('POST', `/invoices/${invoiceId}/credit-notes`, { amount: 3_000, reason: 'Chipped' })
+
+    const page = await open(tokens.Ada, 'bids', 'phone')
+    const bill = page.getByRole('region', { name: 'Your bill: Jugs' })
+    await waitForText(bill, /To be refunded separately\s*\$30\s*Still to pay\s*\$100/)
+    await bill.getByRole('button', { name: 'Pay $100' }).waitFor()
+    await inspect(page, 'separate-refund')
+
+    await http.send('POST', `/invoices/${debt?.id}/write-off`, { writtenOff: false, reason: 'Back again' })
+    await waitForText(bill, /Payments\s*−\$300\s*Still to pay\s*\$70/)
+    await recordPayment(http, debt?.id ?? '', { amount: 7_000, method: 'cash' })
+  })
+
   async function payByCard(invoiceId: string): Promise<string> {
     const { url } = await http.send<{ url: string }>('POST', `/invoices/${invoiceId}/card-checkout`, {})
     stripe.submitPage(url)

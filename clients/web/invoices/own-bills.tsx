@@ -1,6 +1,7 @@
 /** A guest's one total in each sale, with the way to pay it and the place to collect. */
 
 import type { JSX } from 'preact'
+import { measureSeparateRefund } from '../../../protocol/office/billing/payer-view.ts'
 import { netPosition } from '../../../protocol/office/billing/position-terms.ts'
 import type { BillBody } from '../../../protocol/office/door.ts'
 import { callRoute } from '../../core/api/call.ts'
@@ -48,9 +49,10 @@ interface BillProps {
 
 function Bill({ bill }: BillProps): JSX.Element {
   const { card, collection, credited = 0, currency, depositToRefund, id, lines, mayWinMore, title } = bill
-  const { position, settled } = bill
+  const refund = measureSeparateRefund(bill)
+  const position = { ...bill.position, toRefund: bill.position.toRefund - refund }
   const owed = netPosition(position)
-  const paid = settled - credited
+  const paid = bill.settled - credited
   return (
     <section class="panel stack" aria-label={`${t`Your bill`}: ${title}`}>
       <div>
@@ -63,6 +65,7 @@ function Bill({ bill }: BillProps): JSX.Element {
         ))}
         {credited > 0 && <AmountRow label={t`Credit notes`} amount={formatSigned(-credited, currency)} />}
         {paid !== 0 && <AmountRow label={t`Payments`} amount={formatSigned(-paid, currency)} />}
+        {refund > 0 && <AmountRow label={t`To be refunded separately`} amount={money(refund, currency)} />}
       </ul>
       <Balance position={position} currency={currency} />
       {depositToRefund !== undefined && (

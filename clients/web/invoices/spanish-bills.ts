@@ -4,6 +4,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Where to collect': 'Dónde recoger',
   'Credit notes': 'Notas de crédito',
   Payments: 'Pagos',
+  'To be refunded separately': 'Se devolverá por separado',
   '{0} of the deposit was not needed, and will be refunded.':
     'Del depósito sobra un importe de {0}, que se reembolsará.',
   'Your bill': 'Tu total',

@@ -7,9 +7,10 @@
  */
 import { addCapped } from '../../money.ts'
 import type { SaleOrderBody } from '../after-sale.ts'
+import type { BillBody } from '../door.ts'
 import type { CustomerEntry } from './customers.ts'
 import type { InvoiceBody } from './invoices.ts'
-import type { Position } from './position-terms.ts'
+import { netPosition, type Position } from './position-terms.ts'
 
 declare const forPayer: unique symbol
 
@@ -24,6 +25,19 @@ export function toPayerView(record: InvoiceBody | Position | History): InvoiceBo
   if ('toAsk' in record) return restorePosition(record)
   return 'position' in record ? restoreInvoice(record) : restoreHistory(record)
 }
+
+/**
+ * What a bill asks for, from its position in the books. It is negative if only a refund is due.
+ * Credit pays no written-off debt, and a card page takes that debt whole, so the bill asks for all of it too.
+ */
+export function measureBill(inBooks: Position): number {
+  const net = netPosition(inBooks)
+  return inBooks.writtenOff > 0 ? addCapped(Math.max(0, net), inBooks.writtenOff) : net
+}
+
+/** The credit that goes back although the bill asks for money. */
+export const measureSeparateRefund = ({ balance, position, unpaidCover }: BillBody): number =>
+  balance + unpaidCover - netPosition(position)
 
 /** An after-sale order whose debt is written off simply waits for its payment. */
 export function toPayerOrder(order: SaleOrderBody): SaleOrderBody {

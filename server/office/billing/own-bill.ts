@@ -6,7 +6,7 @@ import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { awaitsCollection } from '../../../protocol/office/billing/invoice-terms.ts'
 import type { IssuerBody } from '../../../protocol/office/billing/invoices.ts'
 import type { NextStep } from '../../../protocol/office/billing/next-step.ts'
-import { toPayerView } from '../../../protocol/office/billing/payer-view.ts'
+import { measureBill, toPayerView } from '../../../protocol/office/billing/payer-view.ts'
 import { netPosition } from '../../../protocol/office/billing/position-terms.ts'
 import type { BillBody } from '../../../protocol/office/door.ts'
 import type { MailNotice } from '../../../protocol/office/mail.ts'
@@ -67,7 +67,7 @@ export async function readBill({
   const { depositToRefund } = account
   const inBooks = account.position
   const position = toPayerView(inBooks)
-  const balance = netPosition(position) - unpaidCover
+  const balance = measureBill(inBooks) - unpaidCover
 
   // A card payment would not reach a supplier.
   const isOwedToSupplier =

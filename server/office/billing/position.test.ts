@@ -657,6 +657,41 @@ test('INVOICE20: one card payment for the whole bill also pays its written-off i
   expect(await sale.readPosition()).toEqual(nothing)
 })
 
+test.each([3_000, 10_000, 30_000])(
+  'INVOICE20: beside a credit of %i, a bill asks for the written-off debt that its card page takes',
+  async (credit) => {
+    const sale = await openSale()
+    await sale.sell(30_000)
+    const paid = await sale.issue()
+    await payByCard(paid)
+    await sale.sell(10_000)
+    const unpaid = await sale.issue()
+    await send(`${unpaid}/write-off`, { reason })
+    await send(`${paid}/credit-notes`, { amount: credit, reason })
+
+    const bill = await readBill(sale.personId)
+    expect(bill).toMatchObject({
+      balance: 10_000,
+      position: { toAsk: 10_000, toRefund: credit },
+      next: { type: 'pay_by_card' },
+    })
+
+    const token = await office.house.tokenFor(sale.personId, 'bidder')
+    const { invoiceId } = await office.send<Json>(
+      `${sale.path}/self-checkout`,
+      { balance: 10_000 },
+      { token },
+    )
+    fake.submitPage((await send(`/invoices/${invoiceId}/card-checkout`, { wholeBill: true }))['url'])
+    await send(`${unpaid}/card-check`, {})
+
+    expect(fake.all('payment_intent').at(-1)).toMatchObject({ amount: 10_000 })
+    expect(await send(unpaid)).toMatchObject({ status: 'paid' })
+    expect(await sale.readPosition()).toEqual({ ...nothing, toRefund: credit })
+    expect(await readBalances(sale.personId)).toEqual([-credit])
+  },
+)
+
 test('INVOICE20: a suggested refund warns of a written-off debt, and deducts it once staff take the write-off back', async () => {
   const sale = await openSale()
   await sale.sell(30_000)

@@ -3,7 +3,7 @@
 import { clamp, sumBy } from 'es-toolkit'
 import type { Json } from '../steps.ts'
 import type { Act } from '../stories/stage.ts'
-import { type Bill, checkWithin, findBill, formatRange, sumElsewhere, sumTotals } from './bills.ts'
+import { type Bill, checkWithin, findBill, formatRange, sumCredit, sumElsewhere, sumTotals } from './bills.ts'
 import { isCarried, listAttempts, listNew, listPayments, type Scene, sumNet } from './episode.ts'
 import { check, exempt, type Verdict } from './verdicts.ts'
 
@@ -106,7 +106,7 @@ function sumDueForRefused({ after, before }: Scene, { invoices }: Bill): number 
 
 /** Paying the amount on the screen leaves nothing to ask for. */
 function* checkPayment(scene: Scene): Generator<Verdict> {
-  const { acts, after, cast, saleId, unexplained } = scene
+  const { acts, after, before, cast, saleId, unexplained } = scene
   for (const { body, code } of listAttempts(scene, 'payAtDesk'))
     yield check(
       'the amount on the checkout list can be paid',
@@ -132,10 +132,13 @@ function* checkPayment(scene: Scene): Generator<Verdict> {
   const elsewhere = sumElsewhere(after, bill, after.findBillHolder(saleId, bidderId))
   // The checkout list has a row for each of two merged records.
   const isWholeBill = act.name === 'payOwnBill' || bill.family.length === 1
+  // Credit pays no written-off debt, so it is still due back afterwards.
+  const earlier = findBill(before, bill)
+  const refund = act.name === 'payOwnBill' && earlier?.writtenOff ? sumCredit(bill) : 0
   if (isWholeBill)
     yield* checkWithin(
       'paying the amount shown settles the bill',
-      elsewhere.balance - sumDueForRefused(scene, bill),
+      elsewhere.balance - sumDueForRefused(scene, bill) - refund,
       due,
       `${bidderId} paid ${amount}, and owes ${formatRange(due)}`,
     )

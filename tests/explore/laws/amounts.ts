@@ -5,6 +5,7 @@ import type { ReceivedMail } from '../../support/mail-server.ts'
 import type { PageNode } from '../pages/dom.ts'
 import type { Json } from '../steps.ts'
 import {
+  addWrittenOffFloor,
   type Bill,
   checkWithin,
   findBill,
@@ -123,6 +124,8 @@ function checkMyBids(scene: Scene, bill: Bill, holderId: string): Promise<Verdic
   const due = scene.unexplained.findDue({ ...bill, writtenOff: 0 })
   const { balance, writtenOff } = sumElsewhere(scene.after, bill, holderId)
   const elsewhere = balance + writtenOff
+  const here = { min: due.min - elsewhere, max: due.max - elsewhere }
+  const owed = addWrittenOffFloor(scene.after, bill, holderId, here)
 
   return visitAs(scene, holderId, 'bids', function* (page) {
     if (isSingleItem) return yield* checkListedInvoices(page, bill)
@@ -133,9 +136,9 @@ function checkMyBids(scene: Scene, bill: Bill, holderId: string): Promise<Verdic
     const shown = findBalance(panel?.text ?? '') ?? 0
     yield* checkWithin(
       '"My bids" shows what is owed',
-      shown + elsewhere,
-      due,
-      `${nameBill(bill)} reads ${shown} here and ${elsewhere} elsewhere, and owes ${formatRange(due)}: ${panel?.text}`,
+      shown,
+      owed,
+      `${nameBill(bill)} reads ${shown}, and owes ${formatRange(owed)} here and ${elsewhere} elsewhere: ${panel?.text}`,
     )
   })
 }

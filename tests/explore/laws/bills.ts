@@ -114,6 +114,13 @@ export function sumElsewhere(
   }
 }
 
+/** Credit pays no written-off debt, so the page of `holderId` asks for at least that, whatever it is due back. */
+export function addWrittenOffFloor(view: View, bill: Bill, holderId: string, shown: Range): Range {
+  const writtenOff = bill.writtenOff - sumElsewhere(view, bill, holderId).writtenOff
+  if (writtenOff === 0) return shown
+  return { min: Math.max(shown.min, writtenOff), max: Math.max(shown.max, writtenOff) }
+}
+
 export function listBills(view: View): Bill[] {
   const bills = view.realSales.flatMap(({ buyers, id: saleId, invoices }) =>
     [...buyers, ...invoices].flatMap(({ bidderId }) => findBill(view, { saleId, payerId: bidderId }) ?? []),

@@ -6,6 +6,7 @@ import type { PageNode } from '../pages/dom.ts'
 import type { Json } from '../steps.ts'
 import { isPractice } from '../stories/view.ts'
 import {
+  addWrittenOffFloor,
   type Bill,
   findBill,
   formatRange,
@@ -79,10 +80,10 @@ function findOwedOnBill(scene: Scene, token: string): Range | undefined {
   const cover = [...past, scene]
     .flatMap(({ acts }) => acts)
     .findLast(({ body, name, path }) => name === 'checkOut' && body.coverFee && path.includes(saleId))
-  return {
+  return addWrittenOffFloor(after, bill, payerId, {
     min: min - balance - writtenOff - (cover?.response.unpaidCover ?? 0),
     max: max - balance - writtenOff,
-  }
+  })
 }
 
 async function* openServerPage(scene: Scene, link: MailedLink): AsyncGenerator<Verdict> {

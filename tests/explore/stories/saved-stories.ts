@@ -36,6 +36,21 @@ const debtLeftByJoin = writeStory([
   { name: 'payOwnBill', guest: 'cy' },
 ])
 
+/** Ann is due a refund for one lot, and her debt for another is written off. Her card must pay what her bill shows. */
+const creditBesideWriteOff = writeStory([
+  { name: 'win' },
+  { name: 'payOwnBill' },
+  { name: 'win' },
+  { name: 'issueInvoices' },
+  { name: 'writeOffInvoice', lot: '2', fixed: { writtenOff: true } },
+  {
+    name: 'issueCreditNote',
+    lot: '1',
+    fixed: { amount: 300, lines: undefined, lineId: undefined, part: undefined, lost: undefined },
+  },
+  { name: 'payOwnBill' },
+])
+
 /** Ann is told that the lot went to Cy. Once they turn out to be one person, the win must be announced again. */
 const lotRegainedByJoin = writeStory([
   { name: 'importResults', seed: 60_496_298, fixed: { premiumBasisPoints: 500 } },
@@ -223,6 +238,11 @@ export const savedStories: readonly SavedStory[] = [
     title: 'a debt that a join leaves behind',
     moves: debtLeftByJoin,
     rules: ['"My bids" shows what is owed'],
+  },
+  {
+    title: 'a credit beside a written-off debt',
+    moves: creditBesideWriteOff,
+    rules: ['"My bids" shows what is owed', 'a button charges what it shows'],
   },
   {
     title: 'a lot that a join brings back',

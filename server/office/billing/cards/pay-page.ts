@@ -1,7 +1,7 @@
 /** The pages behind pay links. They need no sign-in and no script, and show nothing about the buyer or the lots. */
 import { escapeHtml, type MailLanguage } from '../../../../lib/mail/layout.ts'
 import { nextStepWords, summariseNextStep } from '../../../../protocol/office/billing/next-step.ts'
-import type { PayerInvoice } from '../../../../protocol/office/billing/payer-view.ts'
+import { measureSeparateRefund, type PayerInvoice } from '../../../../protocol/office/billing/payer-view.ts'
 import { createAmountFormat } from '../../../../protocol/values/local-formats.ts'
 import { showPlainPage } from '../../../engine/http/plain-page.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
@@ -25,6 +25,8 @@ const words = {
     total: 'Your total so far:',
     includes: 'This covers all that is unpaid on your bill, with any charges and tax.',
     cover: (fee: string, total: string) => `Donate ${fee} to cover the card fee (${total} in all)`,
+    separateRefund: (amount: string) =>
+      `${amount} of your earlier payments is due back to you separately, so it is not deducted here.`,
     billPaid: 'Your bill is paid. Thank you.',
     nothingDue: 'You have nothing to pay at the moment.',
     problems: {
@@ -53,6 +55,8 @@ const words = {
     total: 'Tu total hasta ahora:',
     includes: 'Incluye todo lo pendiente en tu cuenta, con los cargos y los impuestos, si los hay.',
     cover: (fee: string, total: string) => `Donar ${fee} para cubrir la comisión (${total} en total)`,
+    separateRefund: (amount: string) =>
+      `Se te devolverán por separado ${amount} de tus pagos anteriores, así que no se descuentan aquí.`,
     billPaid: 'Tu cuenta está pagada. Gracias.',
     nothingDue: 'Por ahora no tienes nada que pagar.',
     problems: {
@@ -134,14 +138,16 @@ export function showBillPage(
     return isPaid ? show(text.billPaid, paragraph(collection)) : show(text.nothingDue)
   }
   if (next.type === 'await_bank' || problem === 'pending') return show(text.pending, writeCheckLink(language))
-  if (next.type !== 'pay_by_card') {
-    const advice = next.instructions ?? summariseNextStep(next, language)
-    return show(`${text.total} ${money(balance)}`, paragraph(advice))
-  }
+
+  const total = `${text.total} ${money(balance)}`
+  const refund = measureSeparateRefund(bill)
+  const refundNote = refund > 0 ? paragraph(text.separateRefund(money(refund))) : ''
+  if (next.type !== 'pay_by_card')
+    return show(total, refundNote + paragraph(next.instructions ?? summariseNextStep(next, language)))
 
   const button = (label: string, query = ''): string =>
     `<form method="post" action="?balance=${balance}${query}"><button>${escapeHtml(label)}</button></form>`
   const cover = feeCover ? button(text.cover(money(feeCover), money(balance + feeCover)), '&amp;cover') : ''
   const forms = button(`${stepWords.pay} ${money(balance)}`) + cover
-  return show(`${text.total} ${money(balance)}`, offerPayment(forms, state) + paragraph(text.includes))
+  return show(total, refundNote + offerPayment(forms, state) + paragraph(text.includes))
 }
