@@ -3,7 +3,7 @@
 import { clamp, sumBy } from 'es-toolkit'
 import type { Json } from '../steps.ts'
 import type { Act } from '../stories/stage.ts'
-import { type Bill, checkWithin, findBill, formatRange, sumCredit, sumElsewhere, sumTotals } from './bills.ts'
+import { type Bill, checkWithin, findBill, formatRange, sumElsewhere, sumTotals } from './bills.ts'
 import { isCarried, listAttempts, listNew, listPayments, type Scene, sumNet } from './episode.ts'
 import { check, exempt, type Verdict } from './verdicts.ts'
 
@@ -133,8 +133,9 @@ function* checkPayment(scene: Scene): Generator<Verdict> {
   // The checkout list has a row for each of two merged records.
   const isWholeBill = act.name === 'payOwnBill' || bill.family.length === 1
   // Credit pays no written-off debt, so it is still due back afterwards.
-  const earlier = findBill(before, bill)
-  const refund = act.name === 'payOwnBill' && earlier?.writtenOff ? sumCredit(bill) : 0
+  const { disputed, net, writtenOff } = findBill(before, bill) ?? bill
+  const credit = Math.max(0, writtenOff + elsewhere.balance - net - disputed)
+  const refund = act.name === 'payOwnBill' && writtenOff > 0 ? credit : 0
   if (isWholeBill)
     yield* checkWithin(
       'paying the amount shown settles the bill',

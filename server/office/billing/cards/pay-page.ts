@@ -25,8 +25,7 @@ const words = {
     total: 'Your total so far:',
     includes: 'This covers all that is unpaid on your bill, with any charges and tax.',
     cover: (fee: string, total: string) => `Donate ${fee} to cover the card fee (${total} in all)`,
-    separateRefund: (amount: string) =>
-      `${amount} of your earlier payments is due back to you separately, so it is not deducted here.`,
+    separateRefund: (amount: string) => `${amount} will be refunded separately, so it is not deducted here.`,
     billPaid: 'Your bill is paid. Thank you.',
     nothingDue: 'You have nothing to pay at the moment.',
     problems: {
@@ -56,7 +55,7 @@ const words = {
     includes: 'Incluye todo lo pendiente en tu cuenta, con los cargos y los impuestos, si los hay.',
     cover: (fee: string, total: string) => `Donar ${fee} para cubrir la comisión (${total} en total)`,
     separateRefund: (amount: string) =>
-      `Se te devolverán por separado ${amount} de tus pagos anteriores, así que no se descuentan aquí.`,
+      `Un importe de ${amount} se devolverá por separado, así que no se descuenta aquí.`,
     billPaid: 'Tu cuenta está pagada. Gracias.',
     nothingDue: 'Por ahora no tienes nada que pagar.',
     problems: {
