@@ -150,4 +150,22 @@ describe.runIf(hasChromium())('the home page', () => {
     await findLink(guest.getByRole('contentinfo'), 'All lots').click()
     await waitForText(guest, 'Open violin')
   })
+
+  test('HOME3 a link that is followed just before the only sale opens still leads to its own page', async () => {
+    const guest = await browser.newPage({ viewport: screens.desktop, locale: 'en-US' })
+    // The tap comes in the task before the one that replaces the address.
+    await guest.addInitScript(`{
+      const { setTimeout } = window
+      window.setTimeout = (fire, ...rest) => {
+        if (!String(fire).includes('replaceState')) return setTimeout(fire, ...rest)
+        return setTimeout(() => {
+          location.hash = '#/sales'
+          fire()
+        })
+      }
+    }`)
+    await guest.goto(house.url)
+    await findLink(guest.getByRole('main'), /Spring gala/).waitFor()
+    expect(new URL(guest.url()).hash).toBe('#/sales')
+  })
 })

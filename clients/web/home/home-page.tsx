@@ -5,7 +5,7 @@
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import type { SaleId } from '../../../protocol/ids.ts'
-import { hashOf } from '../base/route.ts'
+import { hashOf, routeOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { useTick } from '../base/ui/countdown.tsx'
@@ -54,6 +54,9 @@ function OpenSale({ id }: { readonly id: SaleId }): null {
   const { go } = useApp()
   useLayoutEffect(() => {
     const timer = window.setTimeout(() => {
+      // The reader may have followed a link whose `hashchange` has yet to fire.
+      if (routeOf(location.hash).page !== 'home') return
+
       const hash = hashOf({ page: 'sale', id })
       history.replaceState(null, '', hash)
       go(hash)
