@@ -38,7 +38,7 @@ interface Event {
   readonly seq: number
   readonly type: string
   readonly requestId: string | undefined
-  /** Set for a bid or a sale. */
+  /** Set for a bid or a sale, and for an edit of an auction that has a price. */
   readonly price: number | undefined
   /** Set for `bids_opened`. */
   readonly bidCount: number | undefined
@@ -144,7 +144,8 @@ class Checker {
     }
     this.#takeLeftBids(events as Line[])
     for (const event of events as Line[]) {
-      const { seq, type, price, hammerPrice, bidCount, secret } = event as Line & {
+      const { seq, type, price, hammerPrice, bidCount, auction, secret } = event as Line & {
+        auction?: { price?: number }
         secret?: { requestId: string }
       }
       const own = this.#events.get(event['auctionId'] as string) ?? []
@@ -154,7 +155,7 @@ class Checker {
         type,
         requestId: secret?.requestId,
         seqs: event['seqs'] as number[] | undefined,
-        price: (price ?? hammerPrice) as number | undefined,
+        price: (price ?? hammerPrice ?? auction?.price) as number | undefined,
         bidCount: type === 'bids_opened' ? (bidCount as number) : undefined,
       })
     }
@@ -296,7 +297,10 @@ class Checker {
     const { bidCount, price } = (view ?? { bidCount: 0 }) as { bidCount: number; price?: number }
     // Sealed bids produce no events. Only their number is published, at the close.
     const opened = events.find((event) => event.bidCount !== undefined)
-    const last = bids.at(-1) ?? events.find(({ type }) => type === 'auction_sold')
+    // A lower reserve can raise the price, because the leader's maximum then meets it.
+    const setsPrice = (event: Event): boolean =>
+      bids.includes(event) || (event.type === 'auction_edited' && event.price !== undefined)
+    const last = events.findLast(setsPrice) ?? events.find(({ type }) => type === 'auction_sold')
     if (events.length < seq || (opened?.bidCount ?? standing) !== bidCount || last?.price !== price)
       this.found.push(`a read of ${auctionId} shows ${bidCount} bids and ${price} at seq ${seq}`)
   }
