@@ -80,6 +80,12 @@ if ! command -v kubectl >/dev/null; then
   micromamba create --yes --quiet --prefix "$tools" --channel conda-forge kubernetes-client
   export PATH=$PATH:$tools/bin
 fi
+# Debian's Caddy is older than the one that the guide to proxies describes. Without micromamba, its tests are skipped.
+if [ "${1:-}" = peers ] && [ -z "${TEST_CADDY:-}" ] && command -v micromamba >/dev/null; then
+  tools=$(mktemp -d)/caddy
+  micromamba create --yes --quiet --prefix "$tools" --channel conda-forge caddy
+  export TEST_CADDY=$tools/bin/caddy
+fi
 # The tests run the first python3 on the PATH (tests/support/python.ts).
 tools=$(mktemp -d)
 python3 -m venv "$tools"
