@@ -517,8 +517,9 @@ describe('verified tokens', () => {
     const own = new ManualClock()
     const tokens = tokensWith({ clock: own })
     const { token } = await tokens.issue('ann' as SubjectId, ['bidder'], 60)
-    expect(tokens.verify(token)).toBeInstanceOf(Promise)
+    expect(tokens.isKnown(token)).toBe(false)
     await tokens.verify(token)
+    expect(tokens.isKnown(token)).toBe(true)
     const again = tokens.verify(token)
     expect(again).not.toBeInstanceOf(Promise)
     expect(again).toMatchObject({ ok: true })
@@ -536,8 +537,13 @@ describe('verified tokens', () => {
     await tokens.verify(b as string)
     expect(tokens.verify(a as string)).not.toBeInstanceOf(Promise)
     await tokens.verify(c as string)
-    expect(tokens.verify(a as string)).not.toBeInstanceOf(Promise)
-    expect(tokens.verify(b as string)).toBeInstanceOf(Promise)
+    expect(tokens.isKnown(a as string)).toBe(true)
+    expect(tokens.isKnown(b as string)).toBe(false)
+  })
+
+  test('AUTH19 a token that the deployment issued is verified synchronously, even the first time', async () => {
+    const { token } = await tokensWith().issue('ann' as SubjectId, ['bidder'], 60)
+    expect(tokensWith().verify(token)).toMatchObject({ ok: true, identity: { subject: 'ann' } })
   })
 })
 

@@ -209,7 +209,7 @@ export class Tokens {
     this.#authorityFailed = listener
   }
 
-  /** Verifies a token. A cached result is returned synchronously. Never rejects. */
+  /** Verifies a token. The result is synchronous for a cached token, and for a valid one that `issue` wrote. Never rejects. */
   verify(token: string): TokenCheck | Promise<TokenCheck> {
     const known = this.#verified.get(token)
     if (known === undefined) return this.#verifyAnew(token)
@@ -379,14 +379,27 @@ export class Tokens {
     void this.#authorityKeys?.current()
   }
 
-  async #verifyAnew(token: string): Promise<TokenCheck> {
+  #verifyAnew(token: string): TokenCheck | Promise<TokenCheck> {
     if (token.length > tokenLengthMax) return refused('the token is too long')
+
+    for (const key of this.#keys) {
+      const payload = readIssued(token, key.secret, this.#listOwnChecks())
+      if (payload !== undefined) return this.#accept(token, this.#ownIdentity({ payload, key }))
+    }
+    return this.#verifyOther(token)
+  }
+
+  async #verifyOther(token: string): Promise<TokenCheck> {
     const algorithm = algorithmOf(token)
     if (algorithm === undefined) return refused('the token is malformed')
     const isOwn = algorithm === 'HS256'
     const read = isOwn ? await this.#readOwn(token) : await this.#readOutside(token, algorithm)
     if ('refused' in read) return read.refused
-    const identity = isOwn ? this.#ownIdentity(read) : this.#outsideIdentity(read.payload)
+    return this.#accept(token, isOwn ? this.#ownIdentity(read) : this.#outsideIdentity(read.payload))
+  }
+
+  /** The last checks of a token whose signature and dates are valid. */
+  #accept(token: string, identity: Identity | undefined): TokenCheck {
     if (identity === undefined) return refused("the token's sub claim is not a valid subject")
     const end = this.#endOf(identity)
     if (end !== undefined) return refused(end)
@@ -405,19 +418,21 @@ export class Tokens {
     }
   }
 
-  async #readOwn(token: string): Promise<Read> {
-    const { audience } = this.#options
-    const options = {
-      audience,
+  #listOwnChecks(): JWTVerifyOptions {
+    return {
+      audience: this.#options.audience,
       ...this.#times(),
       algorithms: ['HS256'],
       issuer: houseIssuer,
       requiredClaims: ['exp', 'sub', 'aud'],
     }
+  }
+
+  async #readOwn(token: string): Promise<Read> {
+    const options = this.#listOwnChecks()
     let fault: Error | undefined
     for (const key of this.#keys) {
-      const read =
-        readIssued(token, key.secret, options) ?? (await readBy(token, () => key.imported, options))
+      const read = await readBy(token, () => key.imported, options)
       if (!(read instanceof Error)) return { payload: read, key }
       fault = read
       if (!(read instanceof errors.JWSSignatureVerificationFailed)) break
