@@ -95,7 +95,7 @@ function openPort(
       messageTimeoutMs: config.bodyTimeoutMs,
       idleTimeoutSeconds: backstopSeconds(config.heartbeatMs),
       clock,
-      onSingleAccept: () => scheduler.noteAccepted(),
+      onAccept: () => scheduler.noteAccepted(),
       connections: createGate({ config, clock, logger }, clientLimits),
       ...(tls === undefined ? {} : { tls }),
     },

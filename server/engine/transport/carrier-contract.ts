@@ -55,6 +55,17 @@ export function carrierContract(openEdge: OpenEdge): void {
   })
 
   describe('connections', () => {
+    test('LOAD5 each is reported before its first request, so that other work can give way', async () => {
+      let acceptedCount = 0
+      const { edge } = await open({}, { onAccept: () => acceptedCount++ })
+      const socket = connect(edge.port, '127.0.0.1')
+      await eventually(() => acceptedCount === 1)
+      socket.destroy()
+
+      await raw(edge.port, 'GET / HTTP/1.1\r\nHost: x\r\n\r\n', 'fine')
+      expect(acceptedCount).toBe(2)
+    })
+
     test('RATE18 each is looked at once as it comes, and counted once when it ends or becomes a WebSocket', async () => {
       const seen: string[] = []
       let closed = 0

@@ -225,7 +225,7 @@ class NodeEdge<SocketSession> implements Edge {
       // Node removes its own listener at an upgrade, and an unhandled error would crash the process.
       socket.on('error', () => undefined)
       this.#count(socket)
-      options.onSingleAccept?.()
+      options.onAccept?.()
     })
     server.on('request', (message, response) => answer(message, response))
     server.on('checkContinue', (message, response) => answer(message, response, { isContinueOwed: true }))

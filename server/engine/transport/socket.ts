@@ -165,8 +165,8 @@ export interface EdgeOptions {
   readonly tls?: TlsPair
   /** Absent: every connection may stay. */
   readonly connections?: ConnectionGate
-  /** Called for each connection by a transport that accepts only one in each event-loop iteration, as Node's does. */
-  readonly onSingleAccept?: () => void
+  /** Called for each new connection, before its first request is read. */
+  readonly onAccept?: () => void
 }
 
 /** Admission control for new connections. Its methods must not throw. */

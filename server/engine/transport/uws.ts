@@ -576,9 +576,14 @@ class NativeEdge<SocketSession> implements Edge {
       app.ws<SocketData<SocketSession>>(path, behavior)
     const { connections } = options
     const look = (response: NativeResponse, change: unknown): void => {
-      if (change !== -1) this.#arrivals += 1
-      if (change === -1) connections?.closed()
-      else if (connections?.opened(addressText.decode(response.getRemoteAddressAsText())) === false)
+      if (change === -1) {
+        connections?.closed()
+        return
+      }
+
+      this.#arrivals += 1
+      options.onAccept?.()
+      if (connections?.opened(addressText.decode(response.getRemoteAddressAsText())) === false)
         response.close()
     }
     app.filter(look)
