@@ -151,21 +151,34 @@ describe.runIf(hasChromium())('the home page', () => {
     await waitForText(guest, 'Open violin')
   })
 
-  test('HOME3 a link that is followed just before the only sale opens still leads to its own page', async () => {
+  /** Opens the home page, and follows a link in the task before the one that replaces the address. */
+  async function followAtLastMoment(hash: string): Promise<Page> {
     const guest = await browser.newPage({ viewport: screens.desktop, locale: 'en-US' })
-    // The tap comes in the task before the one that replaces the address.
     await guest.addInitScript(`{
       const { setTimeout } = window
       window.setTimeout = (fire, ...rest) => {
         if (!String(fire).includes('replaceState')) return setTimeout(fire, ...rest)
+        window.setTimeout = setTimeout
         return setTimeout(() => {
-          location.hash = '#/sales'
+          location.hash = '${hash}'
           fire()
         })
       }
     }`)
     await guest.goto(house.url)
+    return guest
+  }
+
+  test('HOME3 a link that is followed just before the only sale opens still leads to its own page', async () => {
+    const guest = await followAtLastMoment('#/sales')
     await findLink(guest.getByRole('main'), /Spring gala/).waitFor()
     expect(new URL(guest.url()).hash).toBe('#/sales')
+  })
+
+  test('HOME3 a sign-in link at that moment still signs the guest in', async () => {
+    const { token } = await houseHttp(house.url).registerBuyer({ name: 'Ada' })
+    const guest = await followAtLastMoment(`#/sign-in/${token}`)
+    await waitForText(guest, 'You are signed in.')
+    await guest.getByRole('heading', { name: 'Spring gala', level: 1 }).waitFor()
   })
 })

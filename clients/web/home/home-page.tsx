@@ -5,7 +5,7 @@
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import type { SaleId } from '../../../protocol/ids.ts'
-import { hashOf, routeOf } from '../base/route.ts'
+import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { useTick } from '../base/ui/countdown.tsx'
@@ -30,6 +30,7 @@ const booksShown = 3
 export function HomePage(): JSX.Element {
   useTitle(t`Auctions`)
   const { session } = useApp()
+  const homeHash = useRef(location.hash).current
   const load = useLive(async (http) => {
     const [sales, { organisation }] = await Promise.all([readCurrentSales(http), http.signInMethods()])
     const only = organisation.kind === 'charity' ? findOnlySale(sales, session.serverNowMs()) : undefined
@@ -40,7 +41,7 @@ export function HomePage(): JSX.Element {
   const arrival = useRef(load.data)
   arrival.current ??= load.data
   const only = arrival.current?.only
-  if (only !== undefined) return <OpenSale id={only.sale.id} />
+  if (only !== undefined) return <OpenSale id={only.sale.id} homeHash={homeHash} />
 
   return (
     <section class="page browse home">
@@ -50,12 +51,12 @@ export function HomePage(): JSX.Element {
 }
 
 /** Replaces the address without a `hashchange`, which would close the question of a sign-in link. */
-function OpenSale({ id }: { readonly id: SaleId }): null {
+function OpenSale({ homeHash, id }: { readonly homeHash: string; readonly id: SaleId }): null {
   const { go } = useApp()
   useLayoutEffect(() => {
     const timer = window.setTimeout(() => {
       // The reader may have followed a link whose `hashchange` has yet to fire.
-      if (routeOf(location.hash).page !== 'home') return
+      if (location.hash !== homeHash) return
 
       const hash = hashOf({ page: 'sale', id })
       history.replaceState(null, '', hash)
