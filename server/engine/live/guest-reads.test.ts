@@ -112,3 +112,18 @@ test('BOARD8 an announcement reaches a guest without running their paddle', asyn
   await evening.findPush('Two minutes left')
   expect(paddle.isUntouched()).toBe(true)
 })
+
+test('LIST4 a purchase without a bid returns to the results when its reopened lot ends', async () => {
+  const { id } = await send(`${sale}/lots`, { lot: '2', title: 'A rug', openingBid: 100 })
+  const { paddle } = (await house.ask(`${sale}/paddle`, { token: ana })).body
+  await send(`/auctions/${id}/paper-result`, { paddle, amount: 700 })
+  await send(`/auctions/${id}/reopen`, { reason: 'A mistake' })
+  const results = await follow(ana, '/bids?status=ended')
+
+  await bid(bo, 900)
+  expect(results.isUntouched()).toBe(true)
+
+  await send(`/auctions/${id}/close`)
+  expect(results.isUntouched()).toBe(false)
+  await results.findPush('"cancelledTotal":700')
+})

@@ -6,7 +6,17 @@
  *
  * Source: docs/internals/spec.md LIST4.
  */
-import { count, id, list, mark, message, optional, record, type ValueOf } from '../../../../lib/wire/codec.ts'
+import {
+  added,
+  count,
+  id,
+  list,
+  mark,
+  message,
+  optional,
+  record,
+  type ValueOf,
+} from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import type { DomainState, PrivateEvent, StreamEvent } from '../../core/domain.ts'
 import { bookIdOfAuction } from '../../core/home-ids.ts'
@@ -43,7 +53,12 @@ const resultCodec = message('own result', {
 })
 type Result = ValueOf<typeof resultCodec>
 
-const pageCodec = message('page of own results', { results: list(resultCodec), next: optional(list(count)) })
+const pageCodec = message('page of own results', {
+  results: list(resultCodec),
+  next: optional(list(count)),
+  /** The running lots on which the person has a cancelled purchase. Each becomes a result when it ends, even without a bid of theirs. */
+  reopenedIds: added(list(id<AuctionId>())),
+})
 type Page = ValueOf<typeof pageCodec>
 
 /** These events name a lot as a result only if it was withdrawn. They cover linked partners, and archived lots. */
@@ -84,6 +99,11 @@ function findResult(state: DomainState, lot: Auction, event: PrivateEvent, query
   }
 }
 
+const isReopenedPurchase = (state: DomainState, lot: Auction, event: PrivateEvent, query: Query): boolean =>
+  !lot.hasEnded &&
+  !isAboutLead(event) &&
+  state.office.findCancelledTotal(state, lot, query.personIds) !== undefined
+
 /** Most lots send a person one result, so most pages need not look at the pages before them. */
 const mayHaveLaterEvent = (state: DomainState, lot: Auction, event: PrivateEvent, query: Query): boolean =>
   query.personIds.length > 1 ||
@@ -93,6 +113,7 @@ const mayHaveLaterEvent = (state: DomainState, lot: Auction, event: PrivateEvent
 function readPage(sources: readonly ReadSource[], query: Query): Page {
   const walk = new AccountWalk(sources, query)
   const results: Result[] = []
+  const reopenedIds: AuctionId[] = []
   const seen = new Set<AuctionId>()
   let listedBefore: ReadonlySet<AuctionId> | undefined
   const used = { events: 0, archivedRows: 0, text: 0 }
@@ -100,13 +121,15 @@ function readPage(sources: readonly ReadSource[], query: Query): Page {
   for (let step = walk.peek(); step !== undefined; step = walk.advance()) {
     const { event, state } = step
     const isSpent = used.archivedRows >= state.limits.archivedRowsPerPage || used.text >= textMax
-    if (isSpent || ++used.events > eventsMax) return { results, next: walk.cursor }
+    if (isSpent || ++used.events > eventsMax) return { results, reopenedIds, next: walk.cursor }
     if (!isWanted(event, query) || seen.has(event.auctionId)) continue
 
     seen.add(event.auctionId)
     const lot = state.auctions.get(event.auctionId)
     if (lot === undefined) continue
     if (state.auctions.inMemory(lot.id) === undefined) used.archivedRows += 1 + lot.bidders.length
+
+    if (isReopenedPurchase(state, lot, event, query)) reopenedIds.push(lot.id)
 
     const result = findResult(state, lot, event, query)
     if (result === undefined) continue
@@ -117,26 +140,27 @@ function readPage(sources: readonly ReadSource[], query: Query): Page {
       if (listedBefore.has(lot.id)) continue
     }
 
-    if (results.length === query.limit) return { results, next: walk.cursor }
+    if (results.length === query.limit) return { results, reopenedIds, next: walk.cursor }
     results.push(result)
     used.text += result.auction.item?.length ?? 0
   }
-  return { results }
+  return { results, reopenedIds }
 }
 
-/** Every guest's page follows its wins, so no bid touches a key of this read. */
+/** Every guest's page follows its wins, so no bid touches a key of this read, unless its lot was reopened after the guest bought it. */
 export const ownResults: Read<Query, Page> = {
   code: 74,
   args: queryCodec,
   answer: pageCodec,
   scope: () => 'all',
-  dependsOn: ({ onlyWins, personIds }, { next, results }) => [
+  dependsOn: ({ onlyWins, personIds }, { next, reopenedIds = [], results }) => [
     ...personIds.flatMap((one) => [keys.winsOf(one), keys.holdingsOf(one), keys.paddlesOf(one)]),
     ...(onlyWins ? [] : [keys.withdrawals, ...personIds.map(keys.lossesOf)]),
     // The exception is a cursor, which can move with any new event of the person's.
     ...(next === undefined ? [] : personIds.map(keys.bidsOf)),
     ...(results.length === 0 ? [] : [keys.corrections]),
     ...results.map(({ auction }) => keys.lot(auction.id)),
+    ...reopenedIds.map(keys.lot),
   ],
   run: readPage,
 }
