@@ -14,10 +14,9 @@ import { jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { identityOf, invalid, propose, senderOf } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
-import { endSessions } from './end-sessions.ts'
+import { replaceOwnTokens } from './end-sessions.ts'
 import {
   awaitRevoked,
-  dateAfter,
   firstGroup,
   isRevoked,
   readRevoked,
@@ -116,27 +115,15 @@ async function renewToken({ clock, cluster, tokens, config }: TokenContext, call
   return jsonAnswer(201, answer)
 }
 
-/** Ends all of the caller's tokens, and issues one that expires when the caller's would have. */
-async function endOtherSessions(
-  { clock, cluster, revoked, tokens }: TokenContext,
-  call: Call,
-): Promise<HttpAnswer> {
+async function endOtherSessions(context: TokenContext, call: Call): Promise<HttpAnswer> {
+  const issued = await replaceOwnTokens(context, call)
+  if ('status' in issued) return issued
+
   const caller = identityOf(call)
-  const { expiresAtMs, roles } = caller
-  const subject = subjectOf(caller)
-  if (isRevoked(await awaitRevoked(cluster), caller)) return revokedAnswer()
-  const refusal = await endSessions(cluster, subject, senderOf(call, undefined))
-  if (refusal !== undefined) return refusal
-  const after = await readRevoked(cluster)
-  // A revocation that came in between must end the new token too.
-  if (isRevoked({ ...after, signOuts: [] }, caller)) return revokedAnswer()
-  await revoked()
-  const ttlSeconds = Math.max(1, Math.floor((expiresAtMs - clock.nowMs()) / 1000))
-  const issued = await tokens.issue(subject, roles, ttlSeconds, dateAfter(after, subject, 0), caller)
   const answer: TokenIssuedBody = {
     token: issued.token,
-    subject: decodeUserId(subject),
-    roles,
+    subject: decodeUserId(subjectOf(caller)),
+    roles: caller.roles,
     expiresAt: issued.expiresAtMs,
   }
   return jsonAnswer(201, answer)

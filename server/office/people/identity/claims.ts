@@ -90,11 +90,12 @@ export async function claimAccount(
   }
   const person = await cluster.read(reads.person, { buyerId })
   if (person === undefined) return staleProofAnswer()
-  return emailSignIn.issueSession(
+  const account = await emailSignIn.issueSession(
     call,
     person.id,
     nowMs,
     person.tokensValidAfterMs,
     owners ? 'phone' : 'email',
   )
+  return signsOutOthers && !('status' in account) ? emailSignIn.endOtherSessions(call, account) : account
 }

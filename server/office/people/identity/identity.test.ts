@@ -95,6 +95,18 @@ test('PERSON3 an invitation survives a scanner, works once, and its owner can si
   await expect(accept(reminder)).rejects.toThrow('token_invalid')
 })
 
+test('SIGNIN8 a code that signs the other devices out also ends those of a user who both bids and sells', async () => {
+  const id = await venue.list(sale, ann)
+  const issue = async () =>
+    (await venue.operate<{ token: string }>('/tokens', { subject: id, roles: ['bidder', 'seller'] })).token
+  const lost = await issue()
+  const inHand = await issue()
+
+  const { account } = await venue.enterCode(email, inHand, 'check', { signOutOthers: true })
+  expect([await statusOf(lost), await statusOf(account?.token)]).toEqual([401, 200])
+  await venue.must(account?.token, '/auctions', { title: 'A lamp', openingBid: 100, durationMs: 3_600_000 })
+})
+
 test.each(['absentee', 'written'])(
   'PERSON3 a forwarded invitation does not open a verified account with a waiting %s bid',
   async (kind) => {

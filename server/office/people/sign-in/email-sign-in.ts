@@ -13,9 +13,15 @@ import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { EmailSignInStartedBody, SignedInAccount } from '../../../../protocol/office/sign-in.ts'
 import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
 import { type Cluster, limits, type PersonView, type Reply, reads } from '../../../../state-cluster/index.ts'
-import { endSessions } from '../../../engine/access/end-sessions.ts'
+import { endSessions, replaceOwnTokens } from '../../../engine/access/end-sessions.ts'
 import { dateAfter, firstGroup, isRevoked, readRevoked } from '../../../engine/access/revoked.ts'
-import { bearerToken, type Identity, isBuyerSession, type Tokens } from '../../../engine/auth/auth.ts'
+import {
+  bearerToken,
+  type Identity,
+  isBuyerSession,
+  isRenewable,
+  type Tokens,
+} from '../../../engine/auth/auth.ts'
 import { actsAs, subjectOf } from '../../../engine/auth/caller.ts'
 import { type CodeFailure, CodeMail } from '../../../engine/auth/code-mail.ts'
 import { isOutside } from '../../../engine/auth/outside.ts'
@@ -141,6 +147,16 @@ export class EmailSignIn {
     const jobsOnly = member.role === 'volunteer' || undefined
     const { token } = await tokens.issue(id, roles, staffSessionSeconds, issuedAtMs, { jobsOnly })
     return { token, id, name: member.name }
+  }
+
+  /** A record's own cutoff ends only a bidder's sessions. A caller with a further role signs out as staff do. */
+  async endOtherSessions(call: Call, account: SignedInAccount): Promise<SignedInAccount | HttpAnswer> {
+    const { identity } = call
+    if (!identity || !actsAs(identity, account.id) || !isRenewable(identity) || isBuyerSession(identity))
+      return account
+
+    const issued = await replaceOwnTokens(this.#context, call)
+    return 'status' in issued ? issued : { ...account, token: issued.token }
   }
 
   /** For the proven owner of a record. `startedMs` is a time before the command that proved it (revoked.ts). */
