@@ -2,8 +2,8 @@
 
 import { difference } from 'es-toolkit'
 import type { Json } from '../steps.ts'
-import { isOperator, type Name } from '../stories/cast.ts'
-import type { Refusal } from '../stories/stage.ts'
+import { isGuest, isOperator, type Name } from '../stories/cast.ts'
+import type { Act, Refusal } from '../stories/stage.ts'
 import { listNew, type Scene } from './episode.ts'
 import { listSinceUpgrade } from './upgrade.ts'
 import { check, exempt, type Verdict } from './verdicts.ts'
@@ -47,7 +47,7 @@ const permissionsByJob: Readonly<Record<string, readonly string[]>> = {
   ],
 }
 
-const managersPermissions = Object.values(permissionsByJob).flat()
+const managersPermissions = [...Object.values(permissionsByJob).flat(), 'purchases.correct']
 
 /** The sales that the house's own people have listed in the story's opening. */
 const listOwnSales = ({ cast }: Scene): string[] =>
@@ -88,6 +88,29 @@ function namesOtherPermission({ code = '' }: Partial<Refusal>, due: readonly str
   return difference(named ?? [], due).length > 0
 }
 
+/** Whether the story has put a bid or a purchase on the bill of one of these people. A bid that staff entered may be anybody's. */
+function mayHaveBid({ before, cast, past }: Scene, saleId: string, ids: readonly string[]): boolean {
+  const isTheirs = (id: string): boolean => ids.some((one) => before.shareBill(saleId, one, id))
+  if (before.findSale(saleId)?.purchases.some(({ bidderId }) => isTheirs(bidderId))) return true
+
+  return past
+    .flatMap(({ acts }) => acts)
+    .filter(({ body, name, path }) => name.endsWith('Bid') && `${path} ${body.auctionId}`.includes(saleId))
+    .some(({ actor }) => actor === undefined || !isGuest(actor) || isTheirs(cast.findId(actor)))
+}
+
+/** The permissions that a request needs besides its own, because of what has happened in the sale. */
+function listFurtherPermissions(scene: Scene, { body, name }: Act | Refusal, saleId: string): string[] {
+  // Linked people see each other's maxima, so only an operator links somebody who has bid.
+  if (name === 'linkPeople' && mayHaveBid(scene, saleId, [body.bidderId, body.withId]))
+    return ['people.manage']
+
+  // Staff may have entered one of these under a wrong number (GUEST9).
+  const { donations = [], lots = [], purchases = [] } = scene.before.findSale(saleId) ?? {}
+  const hasEntries = donations.length + purchases.length > 0 || lots.some(({ bidCount }) => bidCount > 0)
+  return name === 'swapPaddles' && hasEntries ? ['purchases.correct'] : []
+}
+
 async function* checkRequests(scene: Scene, names: readonly Name[]): AsyncGenerator<Verdict> {
   const { acts, before, refusals } = scene
   for (const request of [...acts, ...refusals]) {
@@ -104,7 +127,8 @@ async function* checkRequests(scene: Scene, names: readonly Name[]): AsyncGenera
     }
 
     const due = await listDue(scene, actor, saleId)
-    if (due.includes(permission) && !namesOtherPermission(refusal, due))
+    const needed = [permission, ...listFurtherPermissions(scene, request, saleId)]
+    if (difference(needed, due).length === 0 && !namesOtherPermission(refusal, due))
       yield check(ownPeopleRules.accepted, !isForbidden(refusal), detail)
 
     // A record that is in use needs more than the door's job, and a new one cannot be in use.
