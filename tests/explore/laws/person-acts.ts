@@ -32,6 +32,14 @@ function* checkUndoneCheckIn({ acts, after, before, past, saleId }: Scene): Gene
     .some(({ body, name }) => ['strangerSignsIn', 'signInByText'].includes(name) && body.phone === textNumber)
   if (hasSignedIn && textNumber !== arrival.before.people[id]?.textNumber) return
 
+  // A record remembers only its latest check-in that changed it (GUEST13), which may be one in another sale.
+  const hasLaterCheckIn = past
+    .slice(past.indexOf(arrival) + 1)
+    .flatMap((episode) => episode.acts)
+    .filter(({ body, name }) => name === 'checkIn' && body.bidderId === id)
+    .some(({ body }) => [...details, 'table'].some((field) => body[field] !== undefined))
+  if (hasLaterCheckIn) return
+
   for (const detail of details) {
     const [first, typed, last, now] = [arrival.before, arrival.after, before, after].map(
       (view) => view.people[id]?.[detail],
