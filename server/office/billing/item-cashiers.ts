@@ -8,11 +8,12 @@
 import { memoize } from 'es-toolkit'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
-import { type BillingBookView, type Cluster, reads } from '../../../state-cluster/index.ts'
+import type { BillingBookView, Cluster, SaleView } from '../../../state-cluster/index.ts'
 import { may, type Principal } from '../../engine/access/policy.ts'
 import { actsAs, subjectOf } from '../../engine/auth/caller.ts'
 import { readHeldPaddles } from '../directory/account-use.ts'
 import { resolvePerson } from '../directory/resolved-person.ts'
+import { filterBySameSeller } from '../directory/seller-standings.ts'
 
 interface Caller {
   readonly cluster: Cluster
@@ -24,25 +25,12 @@ interface PersonInBook {
   readonly personId: SubjectId
 }
 
-/** All operators count as one seller. */
-export async function readSameSellers(
-  cluster: Cluster,
-  { sellerId }: { readonly sellerId: SubjectId },
-): Promise<string[]> {
-  const operators = (await cluster.read(reads.invitedStaff, {})).filter(({ role }) => role === 'operator')
-  const house = ['operator', ...operators.map(({ id }) => id)]
-  return house.includes(sellerId) ? house : [sellerId]
-}
-
-/** The sellers for whom the caller takes this person's payments. */
-async function readServedSellers({ cluster, identity }: Caller, personId: SubjectId): Promise<string[]> {
-  const sellerIds: string[] = []
-  for (const { paddle, sale } of await readHeldPaddles(cluster, await resolvePerson(cluster, personId))) {
-    // Staff can give a paddle to any id, so it counts only if its holder has joined the sale.
-    if (paddle.disclosure !== 'contact' || isPractice(sale.id) || sellerIds.includes(sale.sellerId)) continue
-    if (may(identity, 'payments.record', sale)) sellerIds.push(...(await readSameSellers(cluster, sale)))
-  }
-  return sellerIds
+/** The sales in which the caller takes this person's payments. */
+async function readServedSales({ cluster, identity }: Caller, personId: SubjectId): Promise<SaleView[]> {
+  const held = await readHeldPaddles(cluster, await resolvePerson(cluster, personId))
+  // Staff can give a paddle to any id, so it counts only if its holder has joined the sale.
+  const joined = held.filter(({ paddle, sale }) => paddle.disclosure === 'contact' && !isPractice(sale.id))
+  return joined.map(({ sale }) => sale).filter((sale) => may(identity, 'payments.record', sale))
 }
 
 /** Lists the caller as the cashier of each record's single item, if they are. The policy then applies as usual. Rejects with `ClusterError`. */
@@ -50,17 +38,18 @@ export async function addItemCashier<One extends PersonInBook>(
   caller: Caller,
   records: readonly One[],
 ): Promise<One[]> {
-  const { identity } = caller
+  const { cluster, identity } = caller
   const id = subjectOf(identity)
   if (id === undefined || !may(identity, 'people.read')) return [...records]
 
-  const readSellers = memoize((personId: SubjectId) => readServedSellers(caller, personId))
+  const readSales = memoize((personId: SubjectId) => readServedSales(caller, personId))
   const staffed: One[] = []
   for (const record of records) {
     const { book, personId } = record
     const lacksJob =
       book.kind === 'auction' && book.sellerId !== id && !may(identity, 'payments.record', book)
-    const isCashier = lacksJob && (await readSellers(personId)).includes(book.sellerId)
+    const isCashier =
+      lacksJob && (await filterBySameSeller(cluster, book, await readSales(personId))).length > 0
     staffed.push(isCashier ? { ...record, book: { ...book, staff: [{ id, jobs: ['cashier'] }] } } : record)
   }
   return staffed

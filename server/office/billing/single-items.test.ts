@@ -108,6 +108,18 @@ test("CUSTOMER11: the job reaches no other seller's item and no stranger, and en
   expect(await read(own, cashier)).toBe(404)
 })
 
+test("CUSTOMER11: the house's items and sales have one seller, whichever operator listed them", async () => {
+  const eve = await register('Eve')
+  const invoice = await closeItem(await leadItem(eve, {}, await office.house.tokenFor('omar', 'operator')))
+  const { as, path } = await hire('cato', 'cashier', eve)
+
+  expect(await office.send(`${path}/checkout?bidderId=${eve.id}`, undefined, as)).toMatchObject({
+    buyers: [{ otherDebts: { amounts: [{ amount: 500 }] } }],
+  })
+  await office.send(`/invoices/${invoice.id}/payments`, { amount: 500, method: 'cash' }, as)
+  expect(await office.send(`/invoices/${invoice.id}`)).toMatchObject({ status: 'paid' })
+})
+
 test('CUSTOMER12: an item without a fee is listed apart, for its seller and the house, until it is invoiced', async () => {
   const dee = await register('Dee')
   const token = await office.house.tokenFor('sue', 'seller')

@@ -1,5 +1,6 @@
 /** Reads the facts that decide whose a sale is. Source: docs/internals/spec.md SELLER8, SELLER11. */
 
+import { memoize } from 'es-toolkit'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { describeEntry, platformId } from '../../../protocol/office/billing/marketplace-terms.ts'
 import {
@@ -59,6 +60,27 @@ export async function readSellerStanding(cluster: Reader, listing: Listing): Pro
   if (listing.listedAs === 'house') return 'house'
   const entries = await readConsignors(cluster, [listing.sellerId, platformId])
   return decideStanding(await readSellerFacts(cluster, entries), listing)
+}
+
+/** Those of `others` that have the seller of `listing`. The house is one seller, whoever listed for it. Rejects with `ClusterError`. */
+export async function filterBySameSeller<One extends Listing>(
+  cluster: Reader,
+  listing: Listing,
+  others: readonly One[],
+): Promise<One[]> {
+  const isHouses = memoize(
+    async (one: Listing) =>
+      one.listedAs !== 'independent' && (await readSellerStanding(cluster, one)) === 'house',
+    { getCacheKey: ({ listedAs, sellerId }) => `${listedAs} ${sellerId}` },
+  )
+
+  const found: One[] = []
+  for (const other of others) {
+    const isSame =
+      other.sellerId === listing.sellerId || ((await isHouses(listing)) && (await isHouses(other)))
+    if (isSame) found.push(other)
+  }
+  return found
 }
 
 /** Whose the caller's copy of a sale is. `undefined` if that is as unknown as the original's. Rejects with `ClusterError`. */
