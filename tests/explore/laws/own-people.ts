@@ -108,7 +108,8 @@ function listFurtherPermissions(scene: Scene, { body, name }: Act | Refusal, sal
   // Staff may have entered one of these under a wrong number (GUEST9).
   const { donations = [], lots = [], purchases = [] } = scene.before.findSale(saleId) ?? {}
   const hasEntries = donations.length + purchases.length > 0 || lots.some(({ bidCount }) => bidCount > 0)
-  return name === 'swapPaddles' && hasEntries ? ['purchases.correct'] : []
+  const movesEntries = body.move?.length > 0
+  return name === 'swapPaddles' && (hasEntries || movesEntries) ? ['purchases.correct'] : []
 }
 
 async function* checkRequests(scene: Scene, names: readonly Name[]): AsyncGenerator<Verdict> {
