@@ -3,6 +3,7 @@ import { systemClock } from '../../../lib/runtime/clock.ts'
 import type { GroupId } from '../../../protocol/ids.ts'
 import type { CustomerTransferBody, DebtorsBody } from '../../../protocol/office/billing/customers.ts'
 import type { InvoiceBody, InvoicesBody } from '../../../protocol/office/billing/invoices.ts'
+import { demoSellerId } from '../../../protocol/sales/demo.ts'
 import { featureNumberOf, knownFeatures, reads } from '../../../state-cluster/index.ts'
 import { CustomerHouse } from '../../testing/customer-house.ts'
 import { MemoryCluster } from '../../testing/memory-cluster.ts'
@@ -118,6 +119,22 @@ test("CUSTOMER11: the house's items and sales have one seller, whichever operato
   })
   await office.send(`/invoices/${invoice.id}/payments`, { amount: 500, method: 'cash' }, as)
   expect(await office.send(`/invoices/${invoice.id}`)).toMatchObject({ status: 'paid' })
+})
+
+test("CUSTOMER11: a former operator's own sale, and the demo, have another seller than the house", async () => {
+  const flo = await register('Flo')
+  const invoice = await closeItem(await leadItem(flo, {}, await office.house.tokenFor('fred', 'operator')))
+  const fred = { token: await office.house.tokenFor('fred', 'seller') }
+  const path = `/sales/${(await office.send('/sales', { title: 'His own' }, fred)).id}`
+  await office.send(`${path}/paddle`, {}, { token: flo.token })
+  await office.send(`${path}/staff/hal`, { jobs: ['cashier'] }, { ...fred, method: 'PUT' })
+  const helper = { token: await office.house.tokenFor('hal', 'seller') }
+  expect((await office.ask(`/invoices/${invoice.id}`, undefined, helper)).status).toBe(404)
+
+  const demo = await closeItem(await leadItem(flo, {}, await office.house.tokenFor(demoSellerId, 'operator')))
+  const { as } = await hire('cora', 'cashier', flo)
+  expect((await office.ask(`/invoices/${invoice.id}`, undefined, as)).status).toBe(200)
+  expect((await office.ask(`/invoices/${demo.id}`, undefined, as)).status).toBe(404)
 })
 
 test('CUSTOMER12: an item without a fee is listed apart, for its seller and the house, until it is invoiced', async () => {

@@ -3,6 +3,7 @@
 import { memoize } from 'es-toolkit'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { describeEntry, platformId } from '../../../protocol/office/billing/marketplace-terms.ts'
+import { isOfDemo } from '../../../protocol/sales/demo.ts'
 import {
   decideStanding,
   isKnownOperator,
@@ -62,24 +63,24 @@ export async function readSellerStanding(cluster: Reader, listing: Listing): Pro
   return decideStanding(await readSellerFacts(cluster, entries), listing)
 }
 
-/** Those of `others` that have the seller of `listing`. The house is one seller, whoever listed for it. Rejects with `ClusterError`. */
+/** The house is one seller, whoever listed for it, and has no id. The demo's sales are not real, so they are not among its own. */
+async function identifySeller(cluster: Reader, listing: Listing): Promise<SubjectId | undefined> {
+  const mayBeHouse = listing.listedAs !== 'independent' && !isOfDemo(listing)
+  return mayBeHouse && (await readSellerStanding(cluster, listing)) === 'house' ? undefined : listing.sellerId
+}
+
+/** Returns the `others` that have the same seller as `listing`. Rejects with `ClusterError`. */
 export async function filterBySameSeller<One extends Listing>(
   cluster: Reader,
   listing: Listing,
   others: readonly One[],
 ): Promise<One[]> {
-  const isHouses = memoize(
-    async (one: Listing) =>
-      one.listedAs !== 'independent' && (await readSellerStanding(cluster, one)) === 'house',
-    { getCacheKey: ({ listedAs, sellerId }) => `${listedAs} ${sellerId}` },
-  )
+  const identify = memoize((one: Listing) => identifySeller(cluster, one), {
+    getCacheKey: ({ listedAs, sellerId }) => `${listedAs} ${sellerId}`,
+  })
 
   const found: One[] = []
-  for (const other of others) {
-    const isSame =
-      other.sellerId === listing.sellerId || ((await isHouses(listing)) && (await isHouses(other)))
-    if (isSame) found.push(other)
-  }
+  for (const other of others) if ((await identify(other)) === (await identify(listing))) found.push(other)
   return found
 }
 
