@@ -11,8 +11,9 @@ import { isStandIn } from '../../../../protocol/office/same-guest.ts'
 import type { AccountChoice } from '../../../../protocol/office/sign-in.ts'
 import { belongsTo } from '../../../../protocol/sales/practice.ts'
 import { type Cluster, type PersonView, reads } from '../../../../state-cluster/index.ts'
+import { dateAfter, readRevoked } from '../../../engine/access/revoked.ts'
 import type { Tokens } from '../../../engine/auth/auth.ts'
-import { actsAs } from '../../../engine/auth/caller.ts'
+import { actsAs, subjectOf } from '../../../engine/auth/caller.ts'
 import { seal, unseal } from '../../../engine/auth/sealed-text.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
 import type { Call } from '../../../engine/http/route.ts'
@@ -155,10 +156,14 @@ export async function signInOwner(
   if (account !== undefined && 'status' in account) return account
   const result = account ? { account } : {}
   if (account !== undefined && people.length === 1 + others.length) return result
+
+  // The sign-out that this code asked for must not void the choice that follows it.
+  const callerId = proof.signsOutOthers && own && call.identity ? subjectOf(call.identity) : undefined
+  const atMs = callerId ? dateAfter(await readRevoked(cluster), callerId, proof.atMs) : proof.atMs
   return {
     ...result,
     choices: await describeChoices(cluster, ids),
-    proof: seal((text) => tokens.hashWithKey(text), purpose, proof),
+    proof: seal((text) => tokens.hashWithKey(text), purpose, { ...proof, atMs }),
   }
 }
 

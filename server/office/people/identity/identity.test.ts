@@ -95,16 +95,37 @@ test('PERSON3 an invitation survives a scanner, works once, and its owner can si
   await expect(accept(reminder)).rejects.toThrow('token_invalid')
 })
 
+const issueTwoRoles = async (subject: string) =>
+  (await venue.operate<{ token: string }>('/tokens', { subject, roles: ['bidder', 'seller'] })).token
+
 test('SIGNIN8 a code that signs the other devices out also ends those of a user who both bids and sells', async () => {
   const id = await venue.list(sale, ann)
-  const issue = async () =>
-    (await venue.operate<{ token: string }>('/tokens', { subject: id, roles: ['bidder', 'seller'] })).token
-  const lost = await issue()
-  const inHand = await issue()
+  const lost = await issueTwoRoles(id)
 
-  const { account } = await venue.enterCode(email, inHand, 'check', { signOutOthers: true })
+  const { account } = await venue.enterCode(email, await issueTwoRoles(id), 'check', { signOutOthers: true })
   expect([await statusOf(lost), await statusOf(account?.token)]).toEqual([401, 200])
   await venue.must(account?.token, '/auctions', { title: 'A lamp', openingBid: 100, durationMs: 3_600_000 })
+})
+
+test('SIGNIN8 such a user can still say which other records are theirs', async () => {
+  const id = await venue.list(sale, ann)
+  const second = await venue.list(sale, { name: 'Annie Other', email })
+
+  const inHand = await issueTwoRoles(id)
+  const { account, proof } = await venue.enterCode(email, inHand, 'check', { signOutOthers: true })
+  const choice = { proof, id, alsoMine: [second] }
+  const chosen = await venue.must<SignedInAccount>(account?.token, '/sign-in/email/choose', choice)
+  expect(await statusOf(chosen.token)).toBe(200)
+})
+
+test("SIGNIN8 such a user's other devices also end if the code merges their record", async () => {
+  const listed = await venue.list(sale, ann)
+  const { id } = await venue.register(ann)
+  const lost = await issueTwoRoles(id)
+
+  const { account } = await venue.enterCode(email, await issueTwoRoles(id), 'check', { signOutOthers: true })
+  expect(account?.id).toBe(listed)
+  expect([await statusOf(lost), await statusOf(account?.token)]).toEqual([401, 200])
 })
 
 test.each(['absentee', 'written'])(

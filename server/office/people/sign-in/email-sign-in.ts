@@ -26,6 +26,7 @@ import { actsAs, subjectOf } from '../../../engine/auth/caller.ts'
 import { type CodeFailure, CodeMail } from '../../../engine/auth/code-mail.ts'
 import { isOutside } from '../../../engine/auth/outside.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
+import { identityOf } from '../../../engine/http/call-parts.ts'
 import { newRequestId } from '../../../engine/http/derived-ids.ts'
 import type { Call } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
@@ -149,14 +150,17 @@ export class EmailSignIn {
     return { token, id, name: member.name }
   }
 
-  /** A record's own cutoff ends only a bidder's sessions. A caller with a further role signs out as staff do. */
+  /**
+   * Call when the caller has claimed their own record. Its cutoff ends only a bidder's sessions, so a caller with a further role
+   * signs out as staff do. If the record was merged into another, `account` has that one's token already.
+   */
   async endOtherSessions(call: Call, account: SignedInAccount): Promise<SignedInAccount | HttpAnswer> {
-    const { identity } = call
-    if (!identity || !actsAs(identity, account.id) || !isRenewable(identity) || isBuyerSession(identity))
-      return account
+    const caller = identityOf(call)
+    if (!isRenewable(caller) || isBuyerSession(caller)) return account
 
     const issued = await replaceOwnTokens(this.#context, call)
-    return 'status' in issued ? issued : { ...account, token: issued.token }
+    if ('status' in issued) return issued
+    return actsAs(caller, account.id) ? { ...account, token: issued.token } : account
   }
 
   /** For the proven owner of a record. `startedMs` is a time before the command that proved it (revoked.ts). */
