@@ -127,3 +127,17 @@ test('LIST4 a purchase without a bid returns to the results when its reopened lo
   expect(results.isUntouched()).toBe(false)
   await results.findPush('"cancelledTotal":700')
 })
+
+test('CLIENT51 an unlink tells the partner who stays to read their lots again', async () => {
+  await send(`/auctions/${saleId}:1/close`)
+  await send(`${sale}/links`, { bidderId: 'bo', withId: 'ana' })
+  // A lot that is partly paid stays on its bill, so no change of its purchase tells the partner.
+  await send(`${sale}/invoices`)
+  await send(`${sale}/payments`, { bidderId: 'ana', amount: 100, method: 'cash' })
+  const client = await house.client({ token: ana })
+  await client.ask({ type: 'subscribe', auctionId: `${saleId}:1`, wantsRefresh: true })
+
+  const unlinked = await house.ask(`${sale}/links/bo`, { token: house.operatorToken, method: 'DELETE' })
+  expect(unlinked.status, unlinked.text).toBeLessThan(300)
+  expect(await client.find(({ type }) => type === 'refresh')).toMatchObject({ auctionId: `${saleId}:1` })
+})

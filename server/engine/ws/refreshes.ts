@@ -8,7 +8,7 @@
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { encodeServerFrame } from '../../../protocol/socket/encode.ts'
-import { type Cluster, type FeedBatch, isPublic, reads } from '../../../state-cluster/engine.ts'
+import { type Cluster, type FeedBatch, isPublic, keys, reads } from '../../../state-cluster/engine.ts'
 import type { SocketSession } from './socket-session.ts'
 
 interface Sockets {
@@ -17,6 +17,12 @@ interface Sockets {
   ofBidder(subject: string): Iterable<SocketSession> | undefined
   ofAuction(auctionId: AuctionId): Iterable<{ readonly session: SocketSession }> | undefined
 }
+
+const paddlesPrefix = keys.paddlesOf('')
+
+/** The people whose paddles an entry has changed. They include a former partner, whom the paddle no longer names. */
+const listPaddleHolders = (touched: FeedBatch['keys']): string[] =>
+  touched.filter((key) => key.startsWith(paddlesPrefix)).map((key) => key.slice(paddlesPrefix.length))
 
 function sendRefresh(session: SocketSession, auctionId: AuctionId, seq?: number): void {
   if (session.wantsRefresh && session.subscriptions.has(auctionId))
@@ -39,7 +45,7 @@ export class Refreshes {
       if (session !== from) sendRefresh(session, auctionId)
   }
 
-  deliver({ events }: FeedBatch): void {
+  deliver({ events, keys: touched }: FeedBatch): void {
     let lastPublicId: AuctionId | undefined
     for (const event of events) {
       if (isPublic(event)) lastPublicId = event.auctionId
@@ -48,7 +54,7 @@ export class Refreshes {
           sendRefresh(session, event.auctionId, event.seq)
       // An audit event names a paddle as `SALE/NUMBER`, and does not name the lot of a hidden bid.
       const paddle = event.type === 'act_done' && /^([^:/]+)\/([1-9]\d{0,8})$/.exec(event.object ?? '')
-      if (paddle) void this.afterPaddle(paddle[1] as SaleId, Number(paddle[2]))
+      if (paddle) void this.afterPaddle(paddle[1] as SaleId, Number(paddle[2]), listPaddleHolders(touched))
 
       // The purchases of a close or a reopening follow its public event, which shows the result.
       if ((event.type === 'sale_made' || event.type === 'sale_undone') && event.auctionId !== lastPublicId)
@@ -58,7 +64,7 @@ export class Refreshes {
   }
 
   /** Call when staff may have entered, moved or removed a paddle's bids. */
-  async afterPaddle(saleId: SaleId, paddle: number): Promise<void> {
+  async afterPaddle(saleId: SaleId, paddle: number, otherIds: readonly string[] = []): Promise<void> {
     if (!this.#sockets.isAnyWatching()) return
 
     // Clients also read their hidden bids at regular times, so a failed look-up is only a delay.
@@ -66,7 +72,8 @@ export class Refreshes {
       .read(reads.paddles, { saleId, after: paddle - 1, limit: 1 })
       .catch(() => [])
     // People whose paddles are linked or joined share one standing.
-    const bidderIds = (holders ?? []).flatMap(({ bidderId, partnerIds = [] }) => [bidderId, ...partnerIds])
+    const partyIds = (holders ?? []).flatMap(({ bidderId, partnerIds = [] }) => [bidderId, ...partnerIds])
+    const bidderIds = new Set([...partyIds, ...otherIds])
     for (const bidderId of bidderIds) this.#sockets.standingChanged?.(bidderId)
     for (const bidderId of bidderIds)
       for (const session of this.#sockets.ofBidder(bidderId) ?? [])
