@@ -88,28 +88,53 @@ function namesOtherPermission({ code = '' }: Partial<Refusal>, due: readonly str
   return difference(named ?? [], due).length > 0
 }
 
+/** The permissions with which staff enter a bid, a win or a pledge under a paddle's number. */
+const entryPermissions = ['bids.enter', 'pledges.enter', 'lots.call', 'purchases.correct', 'results.import']
+
+const listActsIn = ({ past }: Scene, saleId: string): Act[] =>
+  past.flatMap(({ acts }) => acts).filter(({ body, path }) => `${path} ${body.auctionId}`.includes(saleId))
+
+const isStaffEntry = ({ actor, permission = '' }: Act): boolean =>
+  actor !== undefined && !isGuest(actor) && entryPermissions.includes(permission)
+
 /** Whether the story has put a bid or a purchase on the bill of one of these people. A bid that staff entered may be anybody's. */
-function mayHaveBid({ before, cast, past }: Scene, saleId: string, ids: readonly string[]): boolean {
+function mayHaveBid(scene: Scene, saleId: string, ids: readonly string[]): boolean {
+  const { before, cast } = scene
   const isTheirs = (id: string): boolean => ids.some((one) => before.shareBill(saleId, one, id))
   if (before.findSale(saleId)?.purchases.some(({ bidderId }) => isTheirs(bidderId))) return true
 
-  return past
-    .flatMap(({ acts }) => acts)
-    .filter(({ body, name, path }) => name.endsWith('Bid') && `${path} ${body.auctionId}`.includes(saleId))
+  return listActsIn(scene, saleId)
+    .filter(({ name }) => name.endsWith('Bid'))
     .some(({ actor }) => actor === undefined || !isGuest(actor) || isTheirs(cast.findId(actor)))
 }
 
-/** The permissions that a request needs besides its own, because of what has happened in the sale. */
-function listFurtherPermissions(scene: Scene, { body, name }: Act | Refusal, saleId: string): string[] {
-  // Linked people see each other's maxima, so only an operator links somebody who has bid.
-  if (name === 'linkPeople' && mayHaveBid(scene, saleId, [body.bidderId, body.withId]))
-    return ['people.manage']
+/** Whether anybody has signed in to the person's account or a partner's, or their bill has a charge. */
+function isInUse({ before, cast, past }: Scene, saleId: string, personId: string): boolean {
+  const strangers = past.flatMap(({ acts }) => acts).filter(({ name }) => name === 'strangerSignsIn')
+  const { donations = [], purchases = [] } = before.findSale(saleId) ?? {}
+  const userIds = [
+    ...[...cast.keys, ...strangers.map(({ body }) => body.device)].map(({ subject }) => subject),
+    ...[...donations, ...purchases].map(({ bidderId }) => bidderId),
+  ]
+  return userIds.some((id) => before.shareBill(saleId, id, personId))
+}
 
-  // Staff may have entered one of these under a wrong number (GUEST9).
-  const { donations = [], lots = [], purchases = [] } = scene.before.findSale(saleId) ?? {}
-  const hasEntries = donations.length + purchases.length > 0 || lots.some(({ bidCount }) => bidCount > 0)
-  const movesEntries = body.move?.length > 0
-  return name === 'swapPaddles' && (hasEntries || movesEntries) ? ['purchases.correct'] : []
+/** The permission that a request may need besides its own, because of what the story has done so far. */
+function findFurtherPermission(scene: Scene, request: Act | Refusal, saleId: string): string | undefined {
+  const { body, name } = request
+
+  // Linked people see each other's maxima, so only an operator links somebody who has bid.
+  if (name === 'linkPeople' && mayHaveBid(scene, saleId, [body.bidderId, body.withId])) return 'people.manage'
+
+  // Staff may have made an entry under a wrong number (GUEST9).
+  if (name === 'swapPaddles' && (body.move?.length > 0 || listActsIn(scene, saleId).some(isStaffEntry)))
+    return 'purchases.correct'
+
+  // New details could hand an account that is in use to somebody else (RECORD2).
+  const hasDetails = [body.name, body.email, body.phone].some((detail) => detail !== undefined)
+  return name === 'checkIn' && hasDetails && isInUse(scene, saleId, body.bidderId)
+    ? 'people.manage'
+    : undefined
 }
 
 async function* checkRequests(scene: Scene, names: readonly Name[]): AsyncGenerator<Verdict> {
@@ -128,9 +153,11 @@ async function* checkRequests(scene: Scene, names: readonly Name[]): AsyncGenera
     }
 
     const due = await listDue(scene, actor, saleId)
-    const needed = [permission, ...listFurtherPermissions(scene, request, saleId)]
-    if (difference(needed, due).length === 0 && !namesOtherPermission(refusal, due))
-      yield check(ownPeopleRules.accepted, !isForbidden(refusal), detail)
+    const further = isForbidden(refusal) ? findFurtherPermission(scene, request, saleId) : undefined
+    if (due.includes(permission) && !namesOtherPermission(refusal, due))
+      yield further === undefined || due.includes(further)
+        ? check(ownPeopleRules.accepted, !isForbidden(refusal), detail)
+        : exempt(ownPeopleRules.accepted, `this ${name} may need ${further}`)
 
     // A record that is in use needs more than the door's job, and a new one cannot be in use.
     const [, , personId = ''] = decodeURIComponent(path).split('/')

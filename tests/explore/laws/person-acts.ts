@@ -35,9 +35,12 @@ function* checkUndoneCheckIn({ acts, after, before, past, saleId }: Scene): Gene
   // A record remembers only its latest check-in that changed it (GUEST13), which may be one in another sale.
   const hasLaterCheckIn = past
     .slice(past.indexOf(arrival) + 1)
-    .flatMap((episode) => episode.acts)
-    .filter(({ body, name }) => name === 'checkIn' && body.bidderId === id)
-    .some(({ body }) => [...details, 'table'].some((field) => body[field] !== undefined))
+    .filter((episode) => episode.acts.some(({ body, name }) => name === 'checkIn' && body.bidderId === id))
+    .some(
+      (episode) =>
+        episode.acts.some(({ body }) => body.table !== undefined) ||
+        details.some((detail) => episode.before.people[id]?.[detail] !== episode.after.people[id]?.[detail]),
+    )
   if (hasLaterCheckIn) return
 
   for (const detail of details) {
