@@ -53,14 +53,15 @@ it.runIf(hasBash)(
       'google-chrome',
       'firefox',
     )
-    for (const name of ['env', 'grep'])
+    // Without mktemp, the script's own pip would be /bin/pip, which would install into the system.
+    for (const name of ['env', 'grep', 'mktemp'])
       symlinkSync(
         execFileSync('/bin/bash', ['-c', `type -P ${name}`], { encoding: 'utf8' }).trim(),
         join(bin, name),
       )
     const { stderr } = spawnSync('/bin/bash', ['-c', '. .ci/setup.sh peers'], {
       cwd: root,
-      env: { PATH: bin },
+      env: { PATH: bin, TMPDIR: bin },
       encoding: 'utf8',
     })
     const installed = /apt-get install.*/.exec(stderr)?.[0]
