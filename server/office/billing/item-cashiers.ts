@@ -13,7 +13,7 @@ import { may, type Principal } from '../../engine/access/policy.ts'
 import { actsAs, subjectOf } from '../../engine/auth/caller.ts'
 import { readHeldPaddles } from '../directory/account-use.ts'
 import { resolvePerson } from '../directory/resolved-person.ts'
-import { filterBySameSeller } from '../directory/seller-standings.ts'
+import { readSameSeller } from './same-seller.ts'
 
 interface Caller {
   readonly cluster: Cluster
@@ -48,8 +48,7 @@ export async function addItemCashier<One extends PersonInBook>(
     const { book, personId } = record
     const lacksJob =
       book.kind === 'auction' && book.sellerId !== id && !may(identity, 'payments.record', book)
-    const isCashier =
-      lacksJob && (await filterBySameSeller(cluster, book, await readSales(personId))).length > 0
+    const isCashier = lacksJob && (await readSales(personId)).some(await readSameSeller(cluster, book))
     staffed.push(isCashier ? { ...record, book: { ...book, staff: [{ id, jobs: ['cashier'] }] } } : record)
   }
   return staffed

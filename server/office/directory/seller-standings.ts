@@ -1,9 +1,7 @@
 /** Reads the facts that decide whose a sale is. Source: docs/internals/spec.md SELLER8, SELLER11. */
 
-import { memoize } from 'es-toolkit'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { describeEntry, platformId } from '../../../protocol/office/billing/marketplace-terms.ts'
-import { isOfDemo } from '../../../protocol/sales/demo.ts'
 import {
   decideStanding,
   isKnownOperator,
@@ -61,27 +59,6 @@ export async function readSellerStanding(cluster: Reader, listing: Listing): Pro
   if (listing.listedAs === 'house') return 'house'
   const entries = await readConsignors(cluster, [listing.sellerId, platformId])
   return decideStanding(await readSellerFacts(cluster, entries), listing)
-}
-
-/** The house is one seller, whoever listed for it, and has no id. The demo's sales are not real, so they are not among its own. */
-async function identifySeller(cluster: Reader, listing: Listing): Promise<SubjectId | undefined> {
-  const mayBeHouse = listing.listedAs !== 'independent' && !isOfDemo(listing)
-  return mayBeHouse && (await readSellerStanding(cluster, listing)) === 'house' ? undefined : listing.sellerId
-}
-
-/** Returns the `others` that have the same seller as `listing`. Rejects with `ClusterError`. */
-export async function filterBySameSeller<One extends Listing>(
-  cluster: Reader,
-  listing: Listing,
-  others: readonly One[],
-): Promise<One[]> {
-  const identify = memoize((one: Listing) => identifySeller(cluster, one), {
-    getCacheKey: ({ listedAs, sellerId }) => `${listedAs} ${sellerId}`,
-  })
-
-  const found: One[] = []
-  for (const other of others) if ((await identify(other)) === (await identify(listing))) found.push(other)
-  return found
 }
 
 /** Whose the caller's copy of a sale is. `undefined` if that is as unknown as the original's. Rejects with `ClusterError`. */

@@ -15,10 +15,10 @@ import { isStaff, may } from '../../../engine/access/policy.ts'
 import type { Call } from '../../../engine/http/route.ts'
 import { pickContact } from '../../directory/contacts.ts'
 import { type ResolvedPerson, resolvePeople } from '../../directory/resolved-person.ts'
-import { filterBySameSeller } from '../../directory/seller-standings.ts'
 import { describeDeposits } from '../due-deposits.ts'
 import { readIssuer, readRecipients } from '../invoice-reader.ts'
 import { addItemCashier } from '../item-cashiers.ts'
+import { readSameSeller } from '../same-seller.ts'
 import { discloseThrough } from './account.ts'
 import {
   createAgeCounter,
@@ -104,16 +104,6 @@ interface Scope {
 
 const findPerson = (row: Row): SubjectId => ('bidderId' in row ? row.bidderId : row.consignorId)
 
-/** The ids of the books, among those of these amounts, that have the sale's seller. */
-async function findSellersBooks(
-  cluster: Cluster,
-  sale: Sale,
-  amounts: readonly Pick<SideAmount, 'book'>[],
-): Promise<Set<string>> {
-  const books = amounts.map(({ book }) => book)
-  return new Set((await filterBySameSeller(cluster, sale, books)).map(({ id }) => id))
-}
-
 /** The payers whom nobody should ask for money, because the seller owes them at least as much as they owe. Rejects with `ClusterError`. */
 export async function findCovered(
   cluster: Cluster,
@@ -121,10 +111,13 @@ export async function findCovered(
   payerIds: readonly SubjectId[],
 ): Promise<Set<SubjectId>> {
   if (payerIds.length === 0 || isPractice(book.id)) return new Set()
-  const customers = await resolvePeople(cluster, payerIds)
-  const all = await readItems(cluster, { personIds: [...customers.keys()] })
-  const sellersBooks = await findSellersBooks(cluster, book, all)
-  const items = all.filter((item) => item.book.currency === book.currency && sellersBooks.has(item.book.id))
+  const [customers, hasSameSeller] = await Promise.all([
+    resolvePeople(cluster, payerIds),
+    readSameSeller(cluster, book),
+  ])
+  const items = (await readItems(cluster, { personIds: [...customers.keys()] })).filter(
+    (item) => item.book.currency === book.currency && hasSameSeller(item.book),
+  )
   const accounts = splitByCustomer(items, customers)
   return new Set(
     payerIds.filter((id) => {
@@ -153,8 +146,8 @@ async function findOtherDebts(
   if (open.length + writeOffs.length === 0) return []
 
   // This week's cashier had no job last week, but works for the same seller.
-  const sellersBooks = await findSellersBooks(cluster, sale, [...open, ...writeOffs])
-  const isKnown = (debt: SideAmount): boolean => sellersBooks.has(debt.book.id) || mayRead(identity, debt)
+  const hasSameSeller = await readSameSeller(cluster, sale)
+  const isKnown = (debt: SideAmount): boolean => hasSameSeller(debt.book) || mayRead(identity, debt)
   const owing = splitByCustomer(open.filter(isKnown), customers)
   const forgone = splitByCustomer(writeOffs.filter(isKnown), customers)
   const listAmounts = (debts: readonly (SideAmount & Pick<Item, 'carried'>)[] = []) =>

@@ -1,0 +1,30 @@
+/**
+ * Decides whether two sales or single items have one seller, whose cashiers and warnings of debts then cover both.
+ *
+ * Source: docs/internals/spec.md CUSTOMER11.
+ */
+import { isOfDemo } from '../../../protocol/sales/demo.ts'
+import type { Listing } from '../../../protocol/sales/seller-standing.ts'
+import { type Cluster, reads } from '../../../state-cluster/index.ts'
+
+/** Returns a test for the listings that have the seller of `listing`. Rejects with `ClusterError`. */
+export async function readSameSeller(
+  cluster: Cluster,
+  listing: Listing,
+): Promise<(other: Listing) => boolean> {
+  const invited = await cluster.read(reads.invitedStaff, {})
+  const operatorIds = ['operator', ...invited.filter(({ role }) => role === 'operator').map(({ id }) => id)]
+
+  // Anybody else may have made an earlier listing with a plain seller's token. The demo's debts are not real.
+  const isHouses = (one: Listing): boolean =>
+    one.listedAs === undefined
+      ? operatorIds.includes(one.sellerId)
+      : one.listedAs === 'house' && !isOfDemo(one)
+
+  return (other) => {
+    if (isHouses(listing) && isHouses(other)) return true
+    // A former operator's later listings are their own.
+    const kinds = [listing.listedAs, other.listedAs]
+    return other.sellerId === listing.sellerId && !(kinds.includes('house') && kinds.includes('independent'))
+  }
+}
