@@ -97,8 +97,5 @@ export async function claimAccount(
     person.tokensValidAfterMs,
     owners ? 'phone' : 'email',
   )
-  if (!signsOutOthers || 'status' in account) return account
-
-  const isCallers = [kept, ...others].some(({ id }) => actsAs(call.identity, id))
-  return isCallers ? emailSignIn.endOtherSessions(call, account) : account
+  return signsOutOthers && !('status' in account) ? emailSignIn.endOtherSessions(call, account) : account
 }

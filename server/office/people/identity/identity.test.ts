@@ -118,14 +118,13 @@ test('SIGNIN8 such a user can still say which other records are theirs', async (
   expect(await statusOf(chosen.token)).toBe(200)
 })
 
-test("SIGNIN8 such a user's other devices also end if the code merges their record", async () => {
+test('SIGNIN8 such a user keeps the token with which they sell, if the code merges their record', async () => {
   const listed = await venue.list(sale, ann)
-  const { id } = await venue.register(ann)
-  const lost = await issueTwoRoles(id)
+  const inHand = await issueTwoRoles((await venue.register(ann)).id)
 
-  const { account } = await venue.enterCode(email, await issueTwoRoles(id), 'check', { signOutOthers: true })
+  const { account } = await venue.enterCode(email, inHand, 'check', { signOutOthers: true })
   expect(account?.id).toBe(listed)
-  expect([await statusOf(lost), await statusOf(account?.token)]).toEqual([401, 200])
+  await venue.must(inHand, '/auctions', { title: 'A lamp', openingBid: 100, durationMs: 3_600_000 })
 })
 
 test.each(['absentee', 'written'])(

@@ -15,18 +15,11 @@ import { findRehearsalOf } from '../../../../protocol/sales/practice.ts'
 import { type Cluster, limits, type PersonView, type Reply, reads } from '../../../../state-cluster/index.ts'
 import { endSessions, replaceOwnTokens } from '../../../engine/access/end-sessions.ts'
 import { dateAfter, firstGroup, isRevoked, readRevoked } from '../../../engine/access/revoked.ts'
-import {
-  bearerToken,
-  type Identity,
-  isBuyerSession,
-  isRenewable,
-  type Tokens,
-} from '../../../engine/auth/auth.ts'
+import { bearerToken, type Identity, isBuyerSession, type Tokens } from '../../../engine/auth/auth.ts'
 import { actsAs, subjectOf } from '../../../engine/auth/caller.ts'
 import { type CodeFailure, CodeMail } from '../../../engine/auth/code-mail.ts'
 import { isOutside } from '../../../engine/auth/outside.ts'
 import { jsonAnswer, problemAnswer } from '../../../engine/http/answers.ts'
-import { identityOf } from '../../../engine/http/call-parts.ts'
 import { newRequestId } from '../../../engine/http/derived-ids.ts'
 import type { Call } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
@@ -151,16 +144,15 @@ export class EmailSignIn {
   }
 
   /**
-   * Call when the caller has claimed their own record. Its cutoff ends only a bidder's sessions, so a caller with a further role
-   * signs out as staff do. If the record was merged into another, `account` has that one's token already.
+   * A record's own cutoff ends only a bidder's sessions, so a caller with another kind signs out as staff do.
+   * That needs the caller's own account, because the response must carry the token that replaces theirs.
    */
   async endOtherSessions(call: Call, account: SignedInAccount): Promise<SignedInAccount | HttpAnswer> {
-    const caller = identityOf(call)
-    if (!isRenewable(caller) || isBuyerSession(caller)) return account
+    const { identity } = call
+    if (!identity?.isOwn || isBuyerSession(identity) || !actsAs(identity, account.id)) return account
 
     const issued = await replaceOwnTokens(this.#context, call)
-    if ('status' in issued) return issued
-    return actsAs(caller, account.id) ? { ...account, token: issued.token } : account
+    return 'status' in issued ? issued : { ...account, token: issued.token }
   }
 
   /** For the proven owner of a record. `startedMs` is a time before the command that proved it (revoked.ts). */
