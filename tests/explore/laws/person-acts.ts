@@ -7,7 +7,7 @@ import type { Act } from '../stories/stage.ts'
 import { isPractice, type View } from '../stories/view.ts'
 import { listBills, sumTotals } from './bills.ts'
 import { isLive, listPayments, listSoldByTimer, type Scene, sumNet } from './episode.ts'
-import { check, type Verdict } from './verdicts.ts'
+import { check, exempt, type Verdict } from './verdicts.ts'
 
 const details = ['name', 'email', 'phone']
 
@@ -41,18 +41,15 @@ function* checkUndoneCheckIn({ acts, after, before, past, saleId }: Scene): Gene
         episode.acts.some(({ body }) => body.table !== undefined) ||
         details.some((detail) => episode.before.people[id]?.[detail] !== episode.after.people[id]?.[detail]),
     )
-  if (hasLaterCheckIn) return
+  const rule = 'an undone check-in restores the details'
+  if (hasLaterCheckIn) return yield exempt(rule, 'a later check-in has changed the record')
 
   for (const detail of details) {
     const [first, typed, last, now] = [arrival.before, arrival.after, before, after].map(
       (view) => view.people[id]?.[detail],
     )
     if (first !== typed && typed === last)
-      yield check(
-        'an undone check-in restores the details',
-        now !== typed,
-        `${id} had the ${detail} ${first}, and keeps ${now}`,
-      )
+      yield check(rule, now !== typed, `${id} had the ${detail} ${first}, and keeps ${now}`)
   }
 }
 
