@@ -7,13 +7,18 @@ import { isOfDemo } from '../../../protocol/sales/demo.ts'
 import type { Listing } from '../../../protocol/sales/seller-standing.ts'
 import { type Cluster, reads } from '../../../state-cluster/index.ts'
 
+/** The operators that the server knows without seeing their token. Rejects with `ClusterError`. */
+export async function readOperatorIds(cluster: Cluster): Promise<string[]> {
+  const invited = await cluster.read(reads.invitedStaff, {})
+  return ['operator', ...invited.filter(({ role }) => role === 'operator').map(({ id }) => id)]
+}
+
 /** Returns a test for the listings that have the seller of `listing`. Rejects with `ClusterError`. */
 export async function readSameSeller(
   cluster: Cluster,
   listing: Listing,
 ): Promise<(other: Listing) => boolean> {
-  const invited = await cluster.read(reads.invitedStaff, {})
-  const operatorIds = ['operator', ...invited.filter(({ role }) => role === 'operator').map(({ id }) => id)]
+  const operatorIds = await readOperatorIds(cluster)
 
   // Anybody else may have made an earlier listing with a plain seller's token. The demo's debts are not real.
   const isHouses = (one: Listing): boolean =>

@@ -154,6 +154,18 @@ test('LETTER2: a customer whose credit covers the bill is neither reminded nor c
   expect(recipients).toContainEqual(expect.objectContaining({ id, status: 'in_credit' }))
 })
 
+test('LETTER2: credit that an invited seller cannot set off does not count for her reminders', async () => {
+  const { code } = await send('/staff', { name: 'Lena', role: 'seller' })
+  const { token } = await send('/sign-in/redeem', { code })
+  const sale = await openCardSale((path, body, as) => office.ask(path, body, { token: as ?? token }), fake)
+  const { id } = (await sale.sell()).buyer
+  const [earlier] = (await office.holdSale([[id, 1_000]])).invoices
+  await send(`${at(earlier)}/payments`, { amount: 9_000, method: 'cash', keepCredit: true })
+
+  const { recipients } = await office.send<Json>(`${sale.path}/letters/reminder`, undefined, { token })
+  expect(recipients).toEqual([expect.objectContaining({ id, amount: 5_000, status: 'no_address' })])
+})
+
 test.skipIf(!hasTool('hledger', 'hledger', ['--version']))(
   'INVOICE20: write-offs, a lost lot and a taxed fee have their accounts, and hledger agrees with every balance',
   async () => {

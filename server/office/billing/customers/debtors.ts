@@ -18,7 +18,7 @@ import { type ResolvedPerson, resolvePeople } from '../../directory/resolved-per
 import { describeDeposits } from '../due-deposits.ts'
 import { readIssuer, readRecipients } from '../invoice-reader.ts'
 import { addItemCashier } from '../item-cashiers.ts'
-import { readSameSeller } from '../same-seller.ts'
+import { readOperatorIds, readSameSeller } from '../same-seller.ts'
 import { discloseThrough } from './account.ts'
 import {
   createAgeCounter,
@@ -111,12 +111,14 @@ export async function findCovered(
   payerIds: readonly SubjectId[],
 ): Promise<Set<SubjectId>> {
   if (payerIds.length === 0 || isPractice(book.id)) return new Set()
-  const [customers, hasSameSeller] = await Promise.all([
+  const [customers, operatorIds] = await Promise.all([
     resolvePeople(cluster, payerIds),
-    readSameSeller(cluster, book),
+    readOperatorIds(cluster),
   ])
+  // Only credit that this seller can set off counts. An invited seller cannot reach the rest of the house's.
+  const sellerIds = operatorIds.includes(book.sellerId) ? operatorIds : [book.sellerId]
   const items = (await readItems(cluster, { personIds: [...customers.keys()] })).filter(
-    (item) => item.book.currency === book.currency && hasSameSeller(item.book),
+    (item) => item.book.currency === book.currency && sellerIds.includes(item.book.sellerId),
   )
   const accounts = splitByCustomer(items, customers)
   return new Set(
