@@ -312,6 +312,31 @@ test.runIf(here)('a staff session is renewed after half of its life', async () =
   expect(request.headers()['authorization']).toBe(`Bearer ${renewed}`)
 })
 
+test.runIf(here)('a user who also sells can still sell after saying who they are', async () => {
+  const email = 'pair@example.com'
+  const operator = operatorOf(withMail)
+  const twoRoles = { subject: 'al', roles: ['bidder', 'seller'] }
+  const { token } = await operator.send<{ token: string }>('POST', '/tokens', twoRoles)
+  await houseHttp(withMail.url, token).send('POST', '/buyers', { name: 'Al Pair', email })
+  await codeFor(email)
+  await operator.send('POST', '/people', { name: 'Bo Pair', email, allowDuplicate: true })
+
+  const page = await openPhone(withMail, `#/sign-in/${token}`)
+  await sees(page, 'You are signed in.')
+  await go(page, '#/account')
+  await houseHttp(withMail.url, token).send('POST', '/sign-in/email/start', { email })
+  await press(page, 'Enter code')
+  await page.getByLabel('Code').fill(await codeFor(email))
+  await page.getByLabel('End my sessions').check()
+  await press(page, 'Confirm')
+  await press(page, 'That is me')
+  await page.getByText('Who are you?').waitFor({ state: 'detached' })
+
+  const seller = houseHttp(withMail.url, (await identityIn(page)).token)
+  const lamp = { title: 'A lamp', openingBid: 100, durationMs: 3_600_000 }
+  await expect(seller.createAuction(lamp)).resolves.toHaveProperty('id')
+})
+
 test.runIf(here)(
   'an invited guest registers again at the table, bids from both phones, and is merged',
   async () => {

@@ -43,7 +43,7 @@ async function signInWithCode(
   })
   await app.signInWith(request, next)
   const [{ account, choices, proof }, chosen] = await Promise.all([check, request])
-  if (choices && proof && chosen === account) askWhoYouAre(app, { choices, proof, next, ownId: account?.id })
+  if (choices && proof && chosen === account) askWhoYouAre(app, { choices, proof, next, own: account })
   if (alerts) return app.say(t`Texts are on.`, 'good')
   if (chosen === undefined) return
   if (!isNew && entered.signOutOthers && !choices)

@@ -1,11 +1,12 @@
 /** Asks the owner of an address which of its people they are, and whether another record is theirs too. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { AccountChoice } from '../../../protocol/office/sign-in.ts'
+import type { AccountChoice, SignedInAccount } from '../../../protocol/office/sign-in.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { ProblemError } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
 import { InputError } from '../base/errors.ts'
+import { identityOf, usesOffice } from '../base/identity.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Form } from '../base/ui/form.tsx'
@@ -17,7 +18,7 @@ interface Question {
   readonly choices: readonly AccountChoice[]
   readonly proof: string
   /** The record that this device is signed in to. */
-  readonly ownId: string | undefined
+  readonly own: SignedInAccount | undefined
   readonly next: string | undefined
 }
 
@@ -45,10 +46,11 @@ function WhoAreYou({
   choices,
   close,
   next,
-  ownId,
+  own,
   proof,
 }: Question & { readonly close: () => void }): JSX.Element {
   const app = useApp()
+  const ownId = own?.id
   const ticked = useSignal(choices.filter(({ id }) => id === ownId))
 
   async function choose(): Promise<void> {
@@ -59,8 +61,12 @@ function WhoAreYou({
     if (alsoMine.length > 0 && !(await app.ask(question, t`Yes, they are all me`))) return
     // The code may have ended the token that `app.http` sends.
     const input = { body: { proof, id, alsoMine }, isAnonymous: true as const }
+    // The response has a bidder's token, which must not replace one that also sells.
+    const request = callRoute(app.http, 'POST /sign-in/email/choose', input).then((chosen) =>
+      chosen.id === own?.id && usesOffice(identityOf(own.token)) ? own : chosen,
+    )
     try {
-      await app.signInWith(callRoute(app.http, 'POST /sign-in/email/choose', input), next)
+      await app.signInWith(request, next)
     } catch (error) {
       if (!(error instanceof ProblemError) || error.problem.status !== 401) explainClosedWay(error)
       throw new InputError(t`This has expired. Close it, and ask for a new code.`)
