@@ -21,6 +21,7 @@ import {
   UnconfirmedEmail,
   WebhooksFold,
 } from './buyer-settings.tsx'
+import { canEndOthers } from './code-form.tsx'
 import { awaitCode } from './code-prompt.tsx'
 import { endDeviceCode } from './device-code.ts'
 import { MatchesPanel } from './matches.tsx'
@@ -146,7 +147,9 @@ function SessionPanel({
         </>
       )}
       {usesOffice(identity) && <ActionButton label={t`Sign out my other devices`} onPress={signOutOthers} />}
-      {!usesOffice(identity) && isBuyer(identity) && account && <SignOutOtherDevices {...account} />}
+      {!usesOffice(identity) && isBuyer(identity) && canEndOthers(identity) && account && (
+        <SignOutOtherDevices {...account} />
+      )}
       <ActionButton label={t`Sign out on this device`} class="button button-danger" onPress={signOut} />
     </div>
   )

@@ -5,16 +5,21 @@ import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import type { HttpRequestOf } from '../../../protocol/http/http-bodies.ts'
 import { isPhoneAddress } from '../../../protocol/office/text-kinds.ts'
+import { isOutside } from '../../../protocol/user-ids.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { ProblemError } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
 import { messageOf } from '../base/errors.ts'
-import { identityOf, usesOffice } from '../base/identity.ts'
+import { type Identity, identityOf, usesOffice } from '../base/identity.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton, Checkbox, FieldError, Form, TextField } from '../base/ui/form.tsx'
 import { explainClosedWay, requestCode } from './request-code.ts'
 import { askWhoYouAre } from './who-are-you.tsx'
+
+/** A code ends no session of an identity provider's guest (SIGNIN8). */
+export const canEndOthers = (identity: Identity | undefined): boolean =>
+  identity === undefined || !isOutside(identity.id) || usesOffice(identity)
 
 async function signInWithCode(
   app: App,
@@ -135,7 +140,7 @@ export function CodeForm({
               : t`Look in the inbox of ${email}, and in its spam folder.`
           }
         />
-        {!alerts && !endsOthers && (
+        {!alerts && !endsOthers && canEndOthers(app.identity) && (
           <>
             <Checkbox label={t`End my sessions on all other devices`} checked={signOutOthers} />
             <p class="hint">{t`The first code for an account always signs its other devices out. They can sign in again with a new code.`}</p>

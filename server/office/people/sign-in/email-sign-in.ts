@@ -144,12 +144,14 @@ export class EmailSignIn {
   }
 
   /**
-   * A record's own cutoff ends only a bidder's sessions, so a caller with another kind signs out as staff do.
+   * A record's own cutoff ends only a bidder's sessions, so a caller with a further role signs out as staff do.
    * That needs the caller's own account, because the response must carry the token that replaces theirs.
+   * Nobody who only bids may use that list, because it is limited and anybody can become a bidder.
    */
   async endOtherSessions(call: Call, account: SignedInAccount): Promise<SignedInAccount | HttpAnswer> {
     const { identity } = call
-    if (!identity?.isOwn || isBuyerSession(identity) || !actsAs(identity, account.id)) return account
+    if (!identity?.isOwn || !actsAs(identity, account.id)) return account
+    if (identity.roles.every((role) => role === 'bidder')) return account
 
     const issued = await replaceOwnTokens(this.#context, call)
     return 'status' in issued ? issued : { ...account, token: issued.token }

@@ -10,6 +10,8 @@ import { parseEnv } from 'node:util'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { systemClock } from '../../../../lib/runtime/clock.ts'
 import { loadConfig } from '../../../../lib/runtime/config.ts'
+import { startMailServer } from '../../../../tests/support/mail-server.ts'
+import { readRevoked } from '../../../engine/access/revoked.ts'
 import { serverSection } from '../../../index.ts'
 import { TestHouse } from '../../../testing/test-server.ts'
 
@@ -92,7 +94,7 @@ async function open(name: string, setup: Setup = {}) {
   }
 
   const settings = Object.entries(config).filter(([key]) =>
-    /^(oidc|token|jwks|authority|publicUrl)/.test(key),
+    /^(oidc|token|jwks|authority|publicUrl|smtpUrl|mailFrom)/.test(key),
   )
   const house = await TestHouse.open({ clock: systemClock, settings: Object.fromEntries(settings) })
   onTestFinished(() => house.close())
@@ -141,6 +143,23 @@ test.each([
 
   expect(await addsGuests(String((await finishSignIn(claims)).body['token']))).toBe(isStaff)
   expect(await addsGuests(await house.plainTokenFor('sam', 'seller'))).toBe(false)
+})
+
+test("SIGNIN8 a guest's code takes no place in the list of sign-outs, which staff need", async () => {
+  const mail = await startMailServer(0, { hideSTARTTLS: true })
+  onTestFinished(() => mail.close())
+  const { finishSignIn, house } = await open('Google', { env: mail.env })
+  const token = String((await finishSignIn({})).body['token'])
+  const email = 'ann@example.org'
+  await house.ask('/buyers', { token, body: { name: 'Ann', email } })
+  const [code] = /\b\d{8}\b/.exec((await mail.next(email, /code/)).text) ?? []
+
+  const checked = await house.ask('/sign-in/email/check', {
+    token,
+    body: { email, code, signOutOthers: true },
+  })
+  expect(checked.body['account']).toMatchObject({ token })
+  expect((await readRevoked(house.cluster)).signOuts).toBeUndefined()
 })
 
 describe('the recipes', () => {
