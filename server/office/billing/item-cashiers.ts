@@ -8,7 +8,8 @@
 import { memoize } from 'es-toolkit'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
-import type { BillingBookView, Cluster, SaleView } from '../../../state-cluster/index.ts'
+import type { Listing } from '../../../protocol/sales/seller-standing.ts'
+import type { BillingBookView, Cluster } from '../../../state-cluster/index.ts'
 import { may, type Principal } from '../../engine/access/policy.ts'
 import { actsAs, subjectOf } from '../../engine/auth/caller.ts'
 import { readHeldPaddles } from '../directory/account-use.ts'
@@ -25,12 +26,18 @@ interface PersonInBook {
   readonly personId: SubjectId
 }
 
-/** The sales in which the caller takes this person's payments. */
-async function readServedSales({ cluster, identity }: Caller, personId: SubjectId): Promise<SaleView[]> {
+/** Returns a test for the listings of the sellers for whom the caller takes this person's payments. */
+async function readServed(
+  { cluster, identity }: Caller,
+  personId: SubjectId,
+): Promise<(book: Listing) => boolean> {
   const held = await readHeldPaddles(cluster, await resolvePerson(cluster, personId))
   // Staff can give a paddle to any id, so it counts only if its holder has joined the sale.
   const joined = held.filter(({ paddle, sale }) => paddle.disclosure === 'contact' && !isPractice(sale.id))
-  return joined.map(({ sale }) => sale).filter((sale) => may(identity, 'payments.record', sale))
+  const served = joined.filter(({ sale }) => may(identity, 'payments.record', sale))
+
+  const tests = await Promise.all(served.map(({ sale }) => readSameSeller(cluster, sale)))
+  return (book) => tests.some((hasSameSeller) => hasSameSeller(book))
 }
 
 /** Lists the caller as the cashier of each record's single item, if they are. The policy then applies as usual. Rejects with `ClusterError`. */
@@ -38,17 +45,17 @@ export async function addItemCashier<One extends PersonInBook>(
   caller: Caller,
   records: readonly One[],
 ): Promise<One[]> {
-  const { cluster, identity } = caller
+  const { identity } = caller
   const id = subjectOf(identity)
   if (id === undefined || !may(identity, 'people.read')) return [...records]
 
-  const readSales = memoize((personId: SubjectId) => readServedSales(caller, personId))
+  const readOnce = memoize((personId: SubjectId) => readServed(caller, personId))
   const staffed: One[] = []
   for (const record of records) {
     const { book, personId } = record
     const lacksJob =
       book.kind === 'auction' && book.sellerId !== id && !may(identity, 'payments.record', book)
-    const isCashier = lacksJob && (await readSales(personId)).some(await readSameSeller(cluster, book))
+    const isCashier = lacksJob && (await readOnce(personId))(book)
     staffed.push(isCashier ? { ...record, book: { ...book, staff: [{ id, jobs: ['cashier'] }] } } : record)
   }
   return staffed

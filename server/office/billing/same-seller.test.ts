@@ -22,13 +22,9 @@ test.each([
   ['operator', 'staff:olga', true],
   ['staff:olga', 'omar house', true],
   ['omar', 'omar house', true],
-  ['sol', 'sol independent', true],
-  ['sol independent', 'sol independent', true],
   [`${demoSellerId} house`, `${demoSellerId} house`, true],
   ['fred', 'operator house', false],
   ['fred', 'operator', false],
-  ['fred independent', 'fred house', false],
-  ['sol independent', 'tom independent', false],
   [`${demoSellerId} house`, 'operator house', false],
 ])('CUSTOMER11: "%s" and "%s" have one seller: %s', async (first, second, isSame) => {
   const one = toListing(first)

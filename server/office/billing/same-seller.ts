@@ -6,6 +6,7 @@
 import { isOfDemo } from '../../../protocol/sales/demo.ts'
 import type { Listing } from '../../../protocol/sales/seller-standing.ts'
 import { type Cluster, reads } from '../../../state-cluster/index.ts'
+import { readSellerStanding } from '../directory/seller-standings.ts'
 
 /** The operators that the server knows without seeing their token. Rejects with `ClusterError`. */
 export async function readOperatorIds(cluster: Cluster): Promise<string[]> {
@@ -13,12 +14,11 @@ export async function readOperatorIds(cluster: Cluster): Promise<string[]> {
   return ['operator', ...invited.filter(({ role }) => role === 'operator').map(({ id }) => id)]
 }
 
-/** Returns a test for the listings that have the seller of `listing`. Rejects with `ClusterError`. */
-export async function readSameSeller(
-  cluster: Cluster,
-  listing: Listing,
-): Promise<(other: Listing) => boolean> {
+/** Returns a test for the listings that the staff of `sale` serve as its seller's. Rejects with `ClusterError`. */
+export async function readSameSeller(cluster: Cluster, sale: Listing): Promise<(other: Listing) => boolean> {
   const operatorIds = await readOperatorIds(cluster)
+  const isIndependent =
+    sale.listedAs === 'independent' && (await readSellerStanding(cluster, sale)) === 'independent'
 
   // Anybody else may have made an earlier listing with a plain seller's token. The demo's debts are not real.
   const isHouses = (one: Listing): boolean =>
@@ -27,9 +27,8 @@ export async function readSameSeller(
       : one.listedAs === 'house' && !isOfDemo(one)
 
   return (other) => {
-    if (isHouses(listing) && isHouses(other)) return true
-    // A former operator's later listings are their own.
-    const kinds = [listing.listedAs, other.listedAs]
-    return other.sellerId === listing.sellerId && !(kinds.includes('house') && kinds.includes('independent'))
+    // A former operator keeps their id, but not what they listed for the house.
+    if (isIndependent && other.listedAs === 'house') return false
+    return other.sellerId === sale.sellerId || (isHouses(sale) && isHouses(other))
   }
 }

@@ -124,7 +124,7 @@ test("CUSTOMER11: the house's items and sales have one seller, whichever operato
 test("CUSTOMER11: a former operator's own sale, and the demo, have another seller than the house", async () => {
   const flo = await register('Flo')
   const invoice = await closeItem(await leadItem(flo, {}, await office.house.tokenFor('fred', 'operator')))
-  const fred = { token: await office.house.tokenFor('fred', 'seller') }
+  const fred = { token: await office.house.plainTokenFor('fred', 'seller') }
   const path = `/sales/${(await office.send('/sales', { title: 'His own' }, fred)).id}`
   await office.send(`${path}/paddle`, {}, { token: flo.token })
   await office.send(`${path}/staff/hal`, { jobs: ['cashier'] }, { ...fred, method: 'PUT' })
@@ -136,6 +136,30 @@ test("CUSTOMER11: a former operator's own sale, and the demo, have another selle
   expect((await office.ask(`/invoices/${invoice.id}`, undefined, as)).status).toBe(200)
   expect((await office.ask(`/invoices/${demo.id}`, undefined, as)).status).toBe(404)
 })
+
+test.each([
+  ['operator', 'seller', false, 200],
+  ['seller', 'seller', false, 200],
+  ['seller', 'operator', false, 404],
+  ['seller', 'operator', true, 200],
+])(
+  'CUSTOMER11: one id lists a sale as %s and an item as %s, and is vouched for: %s. The cashier gets %s',
+  async (saleRole, itemRole, vouched, status) => {
+    const subject = `${saleRole}-${itemRole}-${vouched}`
+    const lister = { token: await office.house.plainTokenFor(subject, saleRole) }
+    const path = `/sales/${(await office.send('/sales', { title: 'A gala' }, lister)).id}`
+    await office.send(`${path}/staff/carl`, { jobs: ['cashier'] }, { ...lister, method: 'PUT' })
+    const guest = await register('Gus')
+    await office.send(`${path}/paddle`, {}, { token: guest.token })
+    const { id } = await closeItem(
+      await leadItem(guest, {}, await office.house.plainTokenFor(subject, itemRole)),
+    )
+    if (vouched) await office.house.tokenFor(subject, 'seller')
+
+    const cashier = { token: await office.house.plainTokenFor('carl', 'seller') }
+    expect((await office.ask(`/invoices/${id}`, undefined, cashier)).status).toBe(status)
+  },
+)
 
 test('CUSTOMER12: an item without a fee is listed apart, for its seller and the house, until it is invoiced', async () => {
   const dee = await register('Dee')
