@@ -10,7 +10,7 @@ import { callRoute } from '../../core/api/call.ts'
 import { ProblemError } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
 import { messageOf } from '../base/errors.ts'
-import { type Identity, identityOf, usesOffice } from '../base/identity.ts'
+import { type Identity, identityOf, onlyBids, usesOffice } from '../base/identity.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton, Checkbox, FieldError, Form, TextField } from '../base/ui/form.tsx'
@@ -19,7 +19,7 @@ import { askWhoYouAre } from './who-are-you.tsx'
 
 /** A code ends no session of an identity provider's guest (SIGNIN8). */
 export const canEndOthers = (identity: Identity | undefined): boolean =>
-  identity === undefined || !isOutside(identity.id) || usesOffice(identity)
+  identity === undefined || !isOutside(identity.id) || !onlyBids(identity)
 
 async function signInWithCode(
   app: App,

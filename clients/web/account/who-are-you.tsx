@@ -6,7 +6,7 @@ import { callRoute } from '../../core/api/call.ts'
 import { ProblemError } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
 import { InputError } from '../base/errors.ts'
-import { identityOf, usesOffice } from '../base/identity.ts'
+import { identityOf, onlyBids } from '../base/identity.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Form } from '../base/ui/form.tsx'
@@ -61,9 +61,9 @@ function WhoAreYou({
     if (alsoMine.length > 0 && !(await app.ask(question, t`Yes, they are all me`))) return
     // The code may have ended the token that `app.http` sends.
     const input = { body: { proof, id, alsoMine }, isAnonymous: true as const }
-    // The response has a bidder's token, which must not replace one that also sells.
+    // The response has a bidder's token, which must not replace one with a further role.
     const request = callRoute(app.http, 'POST /sign-in/email/choose', input).then((chosen) =>
-      chosen.id === own?.id && usesOffice(identityOf(own.token)) ? own : chosen,
+      chosen.id === own?.id && !onlyBids(identityOf(own.token)) ? own : chosen,
     )
     try {
       await app.signInWith(request, next)

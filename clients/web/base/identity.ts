@@ -45,6 +45,9 @@ export const mayCreateSales = (identity: Identity | undefined): boolean =>
 export const usesOffice = (identity: Identity | undefined): boolean =>
   maySell(identity) || identity?.roles.includes('bookkeeper') === true
 
+export const onlyBids = (identity: Identity | undefined): boolean =>
+  identity?.roles.every((role) => role === 'bidder') === true
+
 const storageKeyAtRoot = 'martillo.identity'
 
 /** Decodes a token without verifying it. Returns `undefined` unless it is a JWT with a subject. */

@@ -144,7 +144,7 @@ export async function signInOwner(
   proof: CodeProof,
   mustSignIn: boolean,
 ): Promise<EmailCodeCheckedBody | HttpAnswer | undefined> {
-  const { cluster, tokens } = context
+  const { cluster, emailSignIn, tokens } = context
   const { email, ids } = proof
   const people = await readDistinct(cluster, ids)
   if (people.length === 0) return undefined
@@ -152,7 +152,11 @@ export async function signInOwner(
   const open = people.filter((one) => !isClosedTo(context, call, one, email))
   const [own, ...others] = await findOwnRecords(call, open, email)
   const chosen = own ?? (await chooseWithoutToken(cluster, people, email, mustSignIn))
-  const account = chosen && (await claimAccount(context, call, proof, chosen, others))
+  const claimed = chosen && (await claimAccount(context, call, proof, chosen, others))
+  if (claimed !== undefined && 'status' in claimed) return claimed
+
+  const account =
+    claimed && proof.signsOutOthers ? await emailSignIn.endOtherSessions(call, claimed) : claimed
   if (account !== undefined && 'status' in account) return account
   const result = account ? { account } : {}
   if (account !== undefined && people.length === 1 + others.length) return result

@@ -90,12 +90,11 @@ export async function claimAccount(
   }
   const person = await cluster.read(reads.person, { buyerId })
   if (person === undefined) return staleProofAnswer()
-  const account = await emailSignIn.issueSession(
+  return emailSignIn.issueSession(
     call,
     person.id,
     nowMs,
     person.tokensValidAfterMs,
     owners ? 'phone' : 'email',
   )
-  return signsOutOthers && !('status' in account) ? emailSignIn.endOtherSessions(call, account) : account
 }

@@ -115,7 +115,7 @@ test('SIGNIN8 such a user can still say which other records are theirs', async (
   const { account, proof } = await venue.enterCode(email, inHand, 'check', { signOutOthers: true })
   const choice = { proof, id, alsoMine: [second] }
   const chosen = await venue.must<SignedInAccount>(account?.token, '/sign-in/email/choose', choice)
-  expect(await statusOf(chosen.token)).toBe(200)
+  expect([await statusOf(chosen.token), await statusOf(account?.token)]).toEqual([200, 200])
 })
 
 test('SIGNIN8 such a user keeps the token with which they sell, if the code merges their record', async () => {
