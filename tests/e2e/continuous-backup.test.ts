@@ -75,7 +75,8 @@ test('BACKUP5: after the data folder is destroyed under load, S3 has every bid o
   })
   isDestroyed = true
   const destroyedAtMs = performance.now()
-  removeFolder(house.dataDir)
+  // In one step, because the server keeps adding files, which a recursive removal would trip over.
+  renameSync(house.dataDir, join(folder, 'destroyed'))
   await house.stop('SIGKILL')
   await load.done
 
