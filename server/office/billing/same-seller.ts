@@ -6,7 +6,6 @@
 import { isOfDemo } from '../../../protocol/sales/demo.ts'
 import type { Listing } from '../../../protocol/sales/seller-standing.ts'
 import { type Cluster, reads } from '../../../state-cluster/index.ts'
-import { readSellerStanding } from '../directory/seller-standings.ts'
 
 /** The operators that the server knows without seeing their token. Rejects with `ClusterError`. */
 export async function readOperatorIds(cluster: Cluster): Promise<string[]> {
@@ -14,21 +13,15 @@ export async function readOperatorIds(cluster: Cluster): Promise<string[]> {
   return ['operator', ...invited.filter(({ role }) => role === 'operator').map(({ id }) => id)]
 }
 
-/** Returns a test for the listings that the staff of `sale` serve as its seller's. Rejects with `ClusterError`. */
+/** Returns a function that says whether another listing has the same seller as `sale`. Rejects with `ClusterError`. */
 export async function readSameSeller(cluster: Cluster, sale: Listing): Promise<(other: Listing) => boolean> {
   const operatorIds = await readOperatorIds(cluster)
-  const isIndependent =
-    sale.listedAs === 'independent' && (await readSellerStanding(cluster, sale)) === 'independent'
 
-  // Anybody else may have made an earlier listing with a plain seller's token. The demo's debts are not real.
+  // Without `listedAs`, only a known operator's listing is surely the house's. The demo's debts are not real.
   const isHouses = (one: Listing): boolean =>
     one.listedAs === undefined
       ? operatorIds.includes(one.sellerId)
       : one.listedAs === 'house' && !isOfDemo(one)
 
-  return (other) => {
-    // A former operator keeps their id, but not what they listed for the house.
-    if (isIndependent && other.listedAs === 'house') return false
-    return other.sellerId === sale.sellerId || (isHouses(sale) && isHouses(other))
-  }
+  return (other) => other.sellerId === sale.sellerId || (isHouses(sale) && isHouses(other))
 }

@@ -121,9 +121,9 @@ test("CUSTOMER11: the house's items and sales have one seller, whichever operato
   expect(await office.send(`/invoices/${invoice.id}`)).toMatchObject({ status: 'paid' })
 })
 
-test("CUSTOMER11: a former operator's own sale, and the demo, have another seller than the house", async () => {
+test('CUSTOMER11: an independent sale, and the demo, have another seller than the house', async () => {
   const flo = await register('Flo')
-  const invoice = await closeItem(await leadItem(flo, {}, await office.house.tokenFor('fred', 'operator')))
+  const invoice = await closeItem(await leadItem(flo, {}, await office.house.tokenFor('fay', 'operator')))
   const fred = { token: await office.house.plainTokenFor('fred', 'seller') }
   const path = `/sales/${(await office.send('/sales', { title: 'His own' }, fred)).id}`
   await office.send(`${path}/paddle`, {}, { token: flo.token })
@@ -138,14 +138,13 @@ test("CUSTOMER11: a former operator's own sale, and the demo, have another selle
 })
 
 test.each([
-  ['operator', 'seller', false, 200],
-  ['seller', 'seller', false, 200],
-  ['seller', 'operator', false, 404],
-  ['seller', 'operator', true, 200],
+  ['operator', 'seller'],
+  ['seller', 'seller'],
+  ['seller', 'operator'],
 ])(
-  'CUSTOMER11: one id lists a sale as %s and an item as %s, and is vouched for: %s. The cashier gets %s',
-  async (saleRole, itemRole, vouched, status) => {
-    const subject = `${saleRole}-${itemRole}-${vouched}`
+  'CUSTOMER11: one id lists a sale as %s and an item as %s, and its cashier reaches both',
+  async (saleRole, itemRole) => {
+    const subject = `${saleRole}-${itemRole}`
     const lister = { token: await office.house.plainTokenFor(subject, saleRole) }
     const path = `/sales/${(await office.send('/sales', { title: 'A gala' }, lister)).id}`
     await office.send(`${path}/staff/carl`, { jobs: ['cashier'] }, { ...lister, method: 'PUT' })
@@ -154,10 +153,9 @@ test.each([
     const { id } = await closeItem(
       await leadItem(guest, {}, await office.house.plainTokenFor(subject, itemRole)),
     )
-    if (vouched) await office.house.tokenFor(subject, 'seller')
 
     const cashier = { token: await office.house.plainTokenFor('carl', 'seller') }
-    expect((await office.ask(`/invoices/${id}`, undefined, cashier)).status).toBe(status)
+    expect((await office.ask(`/invoices/${id}`, undefined, cashier)).status).toBe(200)
   },
 )
 
