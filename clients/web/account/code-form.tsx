@@ -17,7 +17,7 @@ import { ActionButton, Checkbox, FieldError, Form, TextField } from '../base/ui/
 import { explainClosedWay, requestCode } from './request-code.ts'
 import { askWhoYouAre } from './who-are-you.tsx'
 
-/** A code ends no session of an identity provider's guest (SIGNIN8). */
+/** Whether a code can sign this reader's other devices out. It cannot for a bidder from an identity provider (SIGNIN8). */
 export const canEndOthers = (identity: Identity | undefined): boolean =>
   identity === undefined || !isOutside(identity.id) || !onlyBids(identity)
 

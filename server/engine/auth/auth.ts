@@ -398,7 +398,7 @@ export class Tokens {
     return this.#accept(token, isOwn ? this.#ownIdentity(read) : this.#outsideIdentity(read.payload))
   }
 
-  /** The last checks of a token whose signature and dates are valid. */
+  /** For a token with a valid signature and dates: refuses a bad subject or an ended session, and otherwise caches it. */
   #accept(token: string, identity: Identity | undefined): TokenCheck {
     if (identity === undefined) return refused("the token's sub claim is not a valid subject")
     const end = this.#endOf(identity)

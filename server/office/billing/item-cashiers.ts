@@ -26,7 +26,7 @@ interface PersonInBook {
   readonly personId: SubjectId
 }
 
-/** Returns a test for the listings of the sellers for whom the caller takes this person's payments. */
+/** Returns a function that says whether the caller takes this person's payments for a listing's seller. */
 async function readServed(
   { cluster, identity }: Caller,
   personId: SubjectId,

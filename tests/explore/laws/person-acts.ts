@@ -32,7 +32,7 @@ function* checkUndoneCheckIn({ acts, after, before, past, saleId }: Scene): Gene
     .some(({ body, name }) => ['strangerSignsIn', 'signInByText'].includes(name) && body.phone === textNumber)
   if (hasSignedIn && textNumber !== arrival.before.people[id]?.textNumber) return
 
-  // A record remembers only its latest check-in that changed it (GUEST13), which may be one in another sale.
+  // An undo can restore only what the person's latest check-in changed, in any sale (GUEST13).
   const hasLaterCheckIn = past
     .slice(past.indexOf(arrival) + 1)
     .filter((episode) => episode.acts.some(({ body, name }) => name === 'checkIn' && body.bidderId === id))

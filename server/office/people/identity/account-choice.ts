@@ -161,7 +161,7 @@ export async function signInOwner(
   const result = account ? { account } : {}
   if (account !== undefined && people.length === 1 + others.length) return result
 
-  // The sign-out that this code asked for must not void the choice that follows it.
+  // A sign-out revokes every earlier proof, so the proof for the choice of a record is dated after it.
   const callerId = proof.signsOutOthers && own && call.identity ? subjectOf(call.identity) : undefined
   const atMs = callerId ? dateAfter(await readRevoked(cluster), callerId, proof.atMs) : proof.atMs
   return {

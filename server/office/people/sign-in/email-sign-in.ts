@@ -144,9 +144,9 @@ export class EmailSignIn {
   }
 
   /**
-   * A record's own cutoff ends only a bidder's sessions, so a caller with a further role signs out as staff do.
-   * That needs the caller's own account, because the response must carry the token that replaces theirs.
-   * Nobody who only bids may use that list, because it is limited and anybody can become a bidder.
+   * Signs out the other devices of a caller who has a role besides `bidder`, and puts a new token for them into `account`.
+   * It does nothing if `account` has another id, because the caller would be left without a token for that role.
+   * It skips plain bidders, because the list of sign-outs is limited and anybody can become one.
    */
   async endOtherSessions(call: Call, account: SignedInAccount): Promise<SignedInAccount | HttpAnswer> {
     const { identity } = call

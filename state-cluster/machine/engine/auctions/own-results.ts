@@ -147,7 +147,10 @@ function readPage(sources: readonly ReadSource[], query: Query): Page {
   return { results, reopenedIds }
 }
 
-/** Every guest's page follows its wins, so no bid touches a key of this read, unless its lot was reopened after the guest bought it. */
+/**
+ * Every guest's page keeps this read open, so an ordinary bid must not make it run again.
+ * The exception is a bid on a lot that the guest had bought, and that was then reopened.
+ */
 export const ownResults: Read<Query, Page> = {
   code: 74,
   args: queryCodec,
