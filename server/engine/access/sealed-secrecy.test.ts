@@ -1,6 +1,6 @@
 /** What leaves a house while bids are sealed: frames, answers, streams, log lines, metrics, notifications, the feed. */
 
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { systemClock } from '../../../lib/runtime/clock.ts'
 import { commitmentOf, type SealedBid } from '../../../protocol/auctions/commitments.ts'
 import type { AuctionId, GroupId, SubjectId } from '../../../protocol/ids.ts'
@@ -16,12 +16,14 @@ const amountOf = (bid: number): number => 7_310_000_001 + bid * 1_000_003
 describe('SEALED2: a house with sealed bids', { timeout: 600_000 }, () => {
   let house: TestHouse
   let watcher: TestClient
-  const notified: string[] = []
+  let notified: string[]
 
-  beforeAll(async () => {
+  // Each case has its own house, because the notices of a close name bidders and can arrive during the next case.
+  beforeEach(async () => {
+    notified = []
     house = await TestHouse.open({ clock: systemClock, sink: sinkInto(notified) })
   })
-  afterAll(() => house.close())
+  afterEach(() => house.close())
 
   async function publicTexts(id: string): Promise<string[]> {
     const paths = [`/auctions/${id}`, '/auctions', `/auctions/${id}/bids`, `/streams/auction/${id}`]
