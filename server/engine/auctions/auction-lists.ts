@@ -146,7 +146,7 @@ export async function listOwnBids(call: Call<HttpQueryOf<'ownBids'>>): Promise<H
     const { auctions, ...rest } = await call.cluster.read(reads.ownBids, { ...one, bidderId })
     return {
       ...rest,
-      auctions: auctions.map(({ auction, writtenBid, you }) => [brief(auction), { ...you, writtenBid }]),
+      auctions: auctions.map(({ auction, writtenBid, you }) => [brief(auction), { writtenBid, ...you }]),
     }
   })
   return jsonAnswer(200, page)

@@ -30,7 +30,7 @@ export async function readOwnLots(reader: Reader, bidder: Identity): Promise<Own
   return new Map(
     reached.map(({ auction, writtenBid, you }) => [
       auction.id,
-      buildStanding(auction, { ...you, writtenBid }),
+      buildStanding(auction, { writtenBid, ...you }),
     ]),
   )
 }

@@ -85,7 +85,12 @@ export class RoomSample {
       return isKept ? { ...known, isPresent: false } : undefined
     }
 
-    const bidder = known ?? { pingedAt: Number.NEGATIVE_INFINITY, isPresent: false, sockets }
+    // With `sockets` in this long-lived literal, V8 would allocate every check's list in its old generation.
+    const bidder: SampledBidder = known ?? {
+      pingedAt: Number.NEGATIVE_INFINITY,
+      isPresent: false,
+      sockets: [],
+    }
     bidder.sockets = sockets
     const answering = sockets.filter(({ isPinged }) => !isPinged)
     if (known !== undefined && answering.length > 0) bidder.heardAt = now

@@ -56,7 +56,7 @@ async function showReach(channels: Channels, call: Call): Promise<HttpAnswer> {
     const mayEnterAddress = link === undefined && (obstacle === 'no_address' || obstacle === 'bounced')
     if (mayEnterAddress || obstacle === 'unverified') offers.push('email')
   }
-  return jsonAnswer(200, { ...reach, offers, isRegistered: person !== undefined } satisfies ReachBody)
+  return jsonAnswer(200, { offers, isRegistered: person !== undefined, ...reach } satisfies ReachBody)
 }
 
 /** The paddle of each person in the sale. A record that was merged into another holder's is left out. */
