@@ -85,7 +85,7 @@ export class RoomSample {
       return isKept ? { ...known, isPresent: false } : undefined
     }
 
-    // With `sockets` in this long-lived literal, V8 would allocate every check's list in its old generation.
+    // The list is assigned below. Inside this long-lived literal, V8 would allocate it in the old generation at every check.
     const bidder: SampledBidder = known ?? {
       pingedAt: Number.NEGATIVE_INFINITY,
       isPresent: false,
