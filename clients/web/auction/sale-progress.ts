@@ -7,10 +7,13 @@ const breakMs = 15 * 60_000
 /** The rostrum appears this long before the start, for the video. */
 const leadMs = 15 * 60_000
 
+/** From when the gap since the last call counts as a break. 0 if no lot has been called. */
+export const findBreakTime = (live: LiveSummary | undefined): number =>
+  live?.lastCalledAt === undefined ? 0 : live.lastCalledAt + breakMs
+
 /** Until when the sale counts as live, unless another lot is called. 0 if it has not begun, or is over. */
 export function findLiveUntil(live: LiveSummary | undefined): number {
-  if (live?.current !== undefined) return Number.POSITIVE_INFINITY
-  return live?.lastCalledAt === undefined ? 0 : live.lastCalledAt + breakMs
+  return live?.current === undefined ? findBreakTime(live) : Number.POSITIVE_INFINITY
 }
 
 /** From when the sale's page features its next live lot, which is in this section. Without a date, that takes a first call. */

@@ -5,11 +5,12 @@ import { arrangeSales, type CurrentSale, findOnlySale } from './arrangement.ts'
 
 const nowMs = 1_800_000_000_000
 const hourMs = 3_600_000
+const dayMs = 24 * hourMs
 
 /** A sale of ten lots, which are all scheduled unless `counts` says otherwise. */
 function buildSale(title: string, terms: object, counts: Partial<CatalogueSummary> = {}): CurrentSale {
   const summary = { version: '', count: 10, scheduled: 10, open: 0, over: 0, sold: 0, hammer: 0, ...counts }
-  return { sale: { title, ...terms } as SaleBody, summary, lotIds: [] }
+  return { sale: { title, lots: 10, ...terms } as SaleBody, summary, lotIds: [] }
 }
 
 function arrange(...oldestFirst: CurrentSale[]) {
@@ -60,6 +61,49 @@ test('HOME1 a live sale has a row during a pause or a break, and a gala has one 
 test('HOME1 a gala keeps its row between its silent section and its auctioneer', () => {
   const between = { scheduled: 4, over: 6, sold: 5, live: { uncalled: '7..10' } }
   expect(arrange(buildSale('Gala', {}, between))).toEqual({ rows: ['Gala'], coming: [] })
+})
+
+test('HOME1 sales whose close has passed come after those that are still to close', () => {
+  const oneLeft = { scheduled: 0, open: 1, over: 9, sold: 9 }
+  const past = [20, 13, 6, 1].map((days) =>
+    buildSale(`${days} days ago`, { closesAt: nowMs - days * dayMs }, oneLeft),
+  )
+  const sections = [{ id: 'late', closesAt: nowMs + 2 * hourMs }]
+  const today = [
+    buildSale('Section', { closesAt: nowMs - 5 * hourMs, sections }, running),
+    buildSale('Tonight', { closesAt: nowMs + hourMs }, running),
+    buildSale('In turn', { closesAt: nowMs - 3 * hourMs, closesEveryMs: hourMs }, running),
+  ]
+  expect(arrange(...past, ...today).rows).toEqual(['In turn', 'Tonight', 'Section', '1 days ago'])
+})
+
+test('HOME1 live sales that never took place come after the next one, and a late start keeps its place', () => {
+  const missed = [22, 21, 20].map((days) => buildSale(`${days} days ago`, { opensAt: nowMs - days * dayMs }))
+  const next = buildSale('Next', { opensAt: nowMs + 2 * dayMs })
+  const late = buildSale('Late', { opensAt: nowMs - 3 * hourMs })
+  expect(arrange(...missed, next, late).coming).toEqual(['Late', 'Next', '20 days ago'])
+})
+
+test('HOME1 a lot that was left open gives the large card up to a sale that is being called, and after three days', () => {
+  const leaveOpen = (days: number): CurrentSale =>
+    buildSale('Left', {}, { ...calling, live: { ...calling.live, lastCalledAt: nowMs - days * dayMs } })
+  const today = buildSale('Today', { opensAt: nowMs - 10 * dayMs }, calling)
+
+  expect(arrange(leaveOpen(1), today)).toEqual({ called: 'Today', rows: ['Left'], coming: [] })
+  expect(arrange(leaveOpen(1))).toEqual({ called: 'Left', rows: [], coming: [] })
+  expect(arrange(leaveOpen(4))).toEqual({ rows: ['Left'], coming: [] })
+})
+
+test('HOME3 an old sale counts only while one of its timed lots is running', () => {
+  const buildWithLot = (title: string, closesAt: number, counts: object) =>
+    ({ ...buildSale(title, { closesAt }, counts), lotIds: ['a:1'] }) as unknown as CurrentSale
+  const tonight = buildWithLot('Tonight', nowMs + hourMs, running)
+  const uncalled = buildWithLot('Uncalled', nowMs - 20 * dayMs, { scheduled: 1, over: 9, sold: 9 })
+  const open = buildWithLot('Open', nowMs - 20 * dayMs, { scheduled: 0, open: 1, over: 9, sold: 9 })
+
+  expect(findOnlySale([tonight, uncalled], nowMs)).toBe(tonight)
+  expect(findOnlySale([tonight, open], nowMs)).toBeUndefined()
+  expect(findOnlySale([uncalled], nowMs)).toBeUndefined()
 })
 
 test('HOME3 a charity’s sale is its only one for three days after the end, if it has sold a lot', () => {

@@ -1,14 +1,17 @@
 /** Decides where each current sale stands on the home page. Pure. Source: docs/internals/spec.md HOME1. */
+import { partition } from 'es-toolkit'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { currentAfterCloseMs } from '../../../protocol/limits.ts'
 import type { CatalogueSummary } from '../../../protocol/sales/browsing.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
-import { findLiveUntil } from '../auction/sale-progress.ts'
+import { findBreakTime, findLiveUntil } from '../auction/sale-progress.ts'
 import { findClosingTime } from '../auction/sale-words.ts'
 
 export const lotsPerRow = 4
 const rowsMax = 4
 const comingMax = 3
+/** Late bids seldom keep a lot open longer than this after its turn. */
+const softCloseMsUsual = 3_600_000
 
 export interface CurrentSale {
   readonly sale: SaleBody
@@ -24,8 +27,30 @@ export interface Arrangement {
   readonly coming: readonly CurrentSale[]
 }
 
-export const isBeingCalled = ({ sale, summary }: CurrentSale, nowMs: number): boolean =>
-  sale.pausedAt === undefined && nowMs < findLiveUntil(summary.live)
+/** The closing times of the sale and its sections. A live one has none, so its start stands for that. */
+function listDates(sale: SaleBody): number[] {
+  const ofSections = (sale.sections ?? []).map(({ closesAt, opensAt }) => closesAt ?? opensAt)
+  return [findClosingTime(sale) ?? sale.opensAt, ...ofSections].filter((atMs) => atMs !== undefined)
+}
+
+/** How long after a closing time lots may still be closing, in turn or through late bids. */
+export const estimateClosingMs = ({ closesEveryMs = 0, lots }: SaleBody): number =>
+  lots * closesEveryMs + softCloseMsUsual
+
+/** The first of the sale's dates whose lots are still to close. */
+function findNextDate(sale: SaleBody, nowMs: number): number | undefined {
+  const dates = listDates(sale).filter((atMs) => atMs + estimateClosingMs(sale) >= nowMs)
+  return dates.length === 0 ? undefined : Math.min(...dates)
+}
+
+/** Whether all of the sale's dates and calls are over three days ago. One lot that nobody has ended keeps it current. */
+function isOld({ sale, summary }: CurrentSale, nowMs: number): boolean {
+  const times = [...listDates(sale), summary.live?.lastCalledAt].filter((atMs) => atMs !== undefined)
+  return times.length > 0 && Math.max(...times) + estimateClosingMs(sale) + currentAfterCloseMs < nowMs
+}
+
+export const isBeingCalled = (current: CurrentSale, nowMs: number): boolean =>
+  current.sale.pausedAt === undefined && nowMs < findLiveUntil(current.summary.live) && !isOld(current, nowMs)
 
 export const hasLotsLeft = ({ lotIds }: CurrentSale): boolean => lotIds.length > 0
 
@@ -35,7 +60,9 @@ const hasJustEnded = ({ sale, summary }: CurrentSale, nowMs: number): boolean =>
 
 /** The sale that a charity's address opens, if there is only one. After its last lot, guests still come to give and to pay. */
 export function findOnlySale(sales: readonly CurrentSale[], nowMs: number): CurrentSale | undefined {
-  const [only, second] = sales.filter((current) => hasLotsLeft(current) || hasJustEnded(current, nowMs))
+  const [only, second] = sales
+    .filter((current) => hasLotsLeft(current) || hasJustEnded(current, nowMs))
+    .filter((current) => !isOld(current, nowMs) || hasUncalledBidding(current))
   return second === undefined ? only : undefined
 }
 
@@ -61,19 +88,24 @@ const sortByTime = (
 
 /** Takes the sales that have a lot left, newest first. */
 export function arrangeSales(sales: readonly CurrentSale[], nowMs: number): Arrangement {
-  // The oldest comes first, so that a sale which is published later takes no other's place.
-  const oldestFirst = sales.toReversed()
-  const called = oldestFirst.find((current) => isBeingCalled(current, nowMs))
-  const open = oldestFirst.filter((current) =>
+  // A sale that was published earlier keeps its place against a later one, until it is old.
+  const [old, recent] = partition(sales, (current) => isOld(current, nowMs))
+  const inOrder = [...recent.toReversed(), ...old]
+  const live = inOrder.filter((current) => isBeingCalled(current, nowMs))
+  // An auctioneer may have gone home with a lot still open.
+  const called = live.find(({ summary }) => nowMs < findBreakTime(summary.live)) ?? live[0]
+  const open = inOrder.filter((current) =>
     current === called ? hasUncalledBidding(current) : hasBegun(current),
   )
-  const ahead = oldestFirst.filter((current) => !hasBegun(current))
+  const ahead = inOrder.filter((current) => !hasBegun(current))
 
   const findEnd = (current: CurrentSale): number | undefined =>
-    current !== called && isBeingCalled(current, nowMs) ? 0 : findClosingTime(current.sale)
+    current !== called && live.includes(current) ? 0 : findNextDate(current.sale, nowMs)
+  const findStart = (current: CurrentSale): number | undefined =>
+    old.includes(current) ? undefined : current.sale.opensAt
   return {
     called,
     rows: sortByTime(open, findEnd).slice(0, rowsMax),
-    coming: sortByTime(ahead, ({ sale }) => sale.opensAt).slice(0, comingMax),
+    coming: sortByTime(ahead, findStart).slice(0, comingMax),
   }
 }

@@ -13,11 +13,9 @@ import { useTick } from '../base/ui/countdown.tsx'
 import { Icon } from '../base/ui/icon.tsx'
 import { useWatchedLot } from '../base/ui/use-watched-lot.ts'
 import { momentInWords } from '../base/words.ts'
-import { type CurrentSale, isBeingCalled } from './arrangement.ts'
+import { type CurrentSale, estimateClosingMs, isBeingCalled } from './arrangement.ts'
 
 const checkEveryMs = 1_000
-/** Late bids seldom keep a lot open longer than this after its turn. */
-const softCloseMsUsual = 3_600_000
 
 interface RowHeadProps {
   readonly title: string
@@ -69,8 +67,7 @@ export const nameKind = (sale: SaleBody): string => describeKind(sale) ?? t`Time
 
 /** Whether the sale's closing time has passed, and says nothing about the lots that are left. */
 function hasOutlivedClose(sale: SaleBody, nowMs: number): boolean {
-  const { closesEveryMs = 0, lots, sections } = sale
-  const closingMs = sections === undefined ? lots * closesEveryMs + softCloseMsUsual : 0
+  const closingMs = sale.sections === undefined ? estimateClosingMs(sale) : 0
   return (findClosingTime(sale) ?? nowMs) + closingMs < nowMs
 }
 
