@@ -61,7 +61,10 @@ test('HOME1 a sale is current while a lot has not ended, whatever its dates', as
   async function addLateLot(title: string): Promise<string> {
     const id = await addSale(title, silent)
     await withdrawLots(id)
-    return await post(`/sales/${id}/lots`, { lot: '3', title, openingBid: 1_000, closesAt: inDays(20) })
+    const lot = { lot: '3', title, openingBid: 1_000, durationMs: 20 * dayMs }
+    const lotId = await post(`/sales/${id}/lots`, lot)
+    expect((await house.ask(`/auctions/${lotId}`)).body['closesAt']).toBeGreaterThan(inDays(19))
+    return lotId
   }
   await addLateLot('Own close')
   await post(`/auctions/${await addLateLot('Withdrawn')}/cancel`, { reason: 'Over' })
