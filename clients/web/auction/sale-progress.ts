@@ -1,4 +1,5 @@
 /** Tells whether an auctioneer is at work in a sale. Pure. Source: docs/internals/spec.md LIVE16. */
+import { currentAfterCloseMs } from '../../../protocol/limits.ts'
 import type { LiveSummary } from '../../../protocol/sales/browsing.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 
@@ -13,7 +14,9 @@ export const findBreakTime = (live: LiveSummary | undefined): number =>
 
 /** Until when the sale counts as live, unless another lot is called. 0 if it has not begun, or is over. */
 export function findLiveUntil(live: LiveSummary | undefined): number {
-  return live?.current === undefined ? findBreakTime(live) : Number.POSITIVE_INFINITY
+  if (live?.current === undefined) return findBreakTime(live)
+  // A lot that nobody has ended must not keep its sale live for ever.
+  return (live.lastCalledAt ?? Number.POSITIVE_INFINITY) + currentAfterCloseMs
 }
 
 /** From when the sale's page features its next live lot, which is in this section. Without a date, that takes a first call. */

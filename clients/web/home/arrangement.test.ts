@@ -10,7 +10,7 @@ const dayMs = 24 * hourMs
 /** A sale of ten lots, which are all scheduled unless `counts` says otherwise. */
 function buildSale(title: string, terms: object, counts: Partial<CatalogueSummary> = {}): CurrentSale {
   const summary = { version: '', count: 10, scheduled: 10, open: 0, over: 0, sold: 0, hammer: 0, ...counts }
-  return { sale: { title, lots: 10, ...terms } as SaleBody, summary, lotIds: [] }
+  return { sale: { title, ...terms } as SaleBody, summary, lotIds: [] }
 }
 
 function arrange(...oldestFirst: CurrentSale[]) {
@@ -63,18 +63,31 @@ test('HOME1 a gala keeps its row between its silent section and its auctioneer',
   expect(arrange(buildSale('Gala', {}, between))).toEqual({ rows: ['Gala'], coming: [] })
 })
 
-test('HOME1 sales whose close has passed come after those that are still to close', () => {
-  const oneLeft = { scheduled: 0, open: 1, over: 9, sold: 9 }
-  const past = [20, 13, 6, 1].map((days) =>
+test('HOME1 a row takes its place from the next lot to close, whatever the dates of its sale', () => {
+  const closeIn = (title: string, terms: object, hours: number): CurrentSale =>
+    buildSale(title, terms, { ...running, closesAt: nowMs + hours * hourMs })
+  const sales = [
+    closeIn('Just opened', { opensAt: nowMs }, 170),
+    closeIn('Own close, later', { closesAt: nowMs - hourMs }, 160),
+    closeIn('Next week', { closesAt: nowMs + 150 * hourMs }, 150),
+    closeIn('Own close, soon', { closesAt: nowMs - 20 * dayMs }, 2),
+    closeIn('Tonight', { closesAt: nowMs + hourMs }, 1),
+  ]
+  expect(arrange(...sales).rows).toEqual(['Tonight', 'Own close, soon', 'Next week', 'Own close, later'])
+})
+
+test('HOME1 old sales with a lot left come last, also after a live sale in its break', () => {
+  const oneLeft = { scheduled: 1, over: 9, sold: 9 }
+  const old = [27, 20, 13, 6].map((days) =>
     buildSale(`${days} days ago`, { closesAt: nowMs - days * dayMs }, oneLeft),
   )
-  const sections = [{ id: 'late', closesAt: nowMs + 2 * hourMs }]
-  const today = [
-    buildSale('Section', { closesAt: nowMs - 5 * hourMs, sections }, running),
-    buildSale('Tonight', { closesAt: nowMs + hourMs }, running),
-    buildSale('In turn', { closesAt: nowMs - 3 * hourMs, closesEveryMs: hourMs }, running),
-  ]
-  expect(arrange(...past, ...today).rows).toEqual(['In turn', 'Tonight', 'Section', '1 days ago'])
+  const resting = buildSale(
+    'Break',
+    {},
+    { ...oneLeft, live: { uncalled: '10', lastCalledAt: nowMs - dayMs } },
+  )
+  const tonight = buildSale('Tonight', { closesAt: nowMs + hourMs }, running)
+  expect(arrange(...old, resting, tonight).rows).toEqual(['Tonight', 'Break', '6 days ago', '13 days ago'])
 })
 
 test('HOME1 live sales that never took place come after the next one, and a late start keeps its place', () => {
@@ -94,16 +107,14 @@ test('HOME1 a lot that was left open gives the large card up to a sale that is b
   expect(arrange(leaveOpen(4))).toEqual({ rows: ['Left'], coming: [] })
 })
 
-test('HOME3 an old sale counts only while one of its timed lots is running', () => {
+test('HOME3 a charity’s address opens no other sale while a lot waits for its auctioneer', () => {
   const buildWithLot = (title: string, closesAt: number, counts: object) =>
     ({ ...buildSale(title, { closesAt }, counts), lotIds: ['a:1'] }) as unknown as CurrentSale
-  const tonight = buildWithLot('Tonight', nowMs + hourMs, running)
-  const uncalled = buildWithLot('Uncalled', nowMs - 20 * dayMs, { scheduled: 1, over: 9, sold: 9 })
-  const open = buildWithLot('Open', nowMs - 20 * dayMs, { scheduled: 0, open: 1, over: 9, sold: 9 })
+  const gala = buildWithLot('Gala', nowMs - 4 * dayMs, { scheduled: 1, over: 9, sold: 9 })
+  const golf = buildWithLot('Golf day', nowMs + 150 * dayMs, running)
 
-  expect(findOnlySale([tonight, uncalled], nowMs)).toBe(tonight)
-  expect(findOnlySale([tonight, open], nowMs)).toBeUndefined()
-  expect(findOnlySale([uncalled], nowMs)).toBeUndefined()
+  expect(findOnlySale([gala], nowMs)).toBe(gala)
+  expect(findOnlySale([golf, gala], nowMs)).toBeUndefined()
 })
 
 test('HOME3 a charity’s sale is its only one for three days after the end, if it has sold a lot', () => {

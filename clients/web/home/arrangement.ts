@@ -10,8 +10,6 @@ import { findClosingTime } from '../auction/sale-words.ts'
 export const lotsPerRow = 4
 const rowsMax = 4
 const comingMax = 3
-/** Late bids seldom keep a lot open longer than this after its turn. */
-const softCloseMsUsual = 3_600_000
 
 export interface CurrentSale {
   readonly sale: SaleBody
@@ -27,30 +25,8 @@ export interface Arrangement {
   readonly coming: readonly CurrentSale[]
 }
 
-/** The closing times of the sale and its sections. A live one has none, so its start stands for that. */
-function listDates(sale: SaleBody): number[] {
-  const ofSections = (sale.sections ?? []).map(({ closesAt, opensAt }) => closesAt ?? opensAt)
-  return [findClosingTime(sale) ?? sale.opensAt, ...ofSections].filter((atMs) => atMs !== undefined)
-}
-
-/** How long after a closing time lots may still be closing, in turn or through late bids. */
-export const estimateClosingMs = ({ closesEveryMs = 0, lots }: SaleBody): number =>
-  lots * closesEveryMs + softCloseMsUsual
-
-/** The first of the sale's dates whose lots are still to close. */
-function findNextDate(sale: SaleBody, nowMs: number): number | undefined {
-  const dates = listDates(sale).filter((atMs) => atMs + estimateClosingMs(sale) >= nowMs)
-  return dates.length === 0 ? undefined : Math.min(...dates)
-}
-
-/** Whether all of the sale's dates and calls are over three days ago. One lot that nobody has ended keeps it current. */
-function isOld({ sale, summary }: CurrentSale, nowMs: number): boolean {
-  const times = [...listDates(sale), summary.live?.lastCalledAt].filter((atMs) => atMs !== undefined)
-  return times.length > 0 && Math.max(...times) + estimateClosingMs(sale) + currentAfterCloseMs < nowMs
-}
-
-export const isBeingCalled = (current: CurrentSale, nowMs: number): boolean =>
-  current.sale.pausedAt === undefined && nowMs < findLiveUntil(current.summary.live) && !isOld(current, nowMs)
+export const isBeingCalled = ({ sale, summary }: CurrentSale, nowMs: number): boolean =>
+  sale.pausedAt === undefined && nowMs < findLiveUntil(summary.live)
 
 export const hasLotsLeft = ({ lotIds }: CurrentSale): boolean => lotIds.length > 0
 
@@ -60,9 +36,7 @@ const hasJustEnded = ({ sale, summary }: CurrentSale, nowMs: number): boolean =>
 
 /** The sale that a charity's address opens, if there is only one. After its last lot, guests still come to give and to pay. */
 export function findOnlySale(sales: readonly CurrentSale[], nowMs: number): CurrentSale | undefined {
-  const [only, second] = sales
-    .filter((current) => hasLotsLeft(current) || hasJustEnded(current, nowMs))
-    .filter((current) => !isOld(current, nowMs) || hasUncalledBidding(current))
+  const [only, second] = sales.filter((current) => hasLotsLeft(current) || hasJustEnded(current, nowMs))
   return second === undefined ? only : undefined
 }
 
@@ -76,6 +50,13 @@ const hasBegun = (current: CurrentSale): boolean =>
 /** A gala may run a silent section beside its auctioneer. */
 const hasUncalledBidding = (current: CurrentSale): boolean =>
   countRunning(current) > Number(current.summary.live?.current !== undefined)
+
+/** Whether every time that is known of the sale is over three days ago. It is still current if one lot has not ended. */
+function isOld({ sale, summary }: CurrentSale, nowMs: number): boolean {
+  const dates = [sale, ...(sale.sections ?? [])].flatMap(({ closesAt, opensAt }) => [opensAt, closesAt])
+  const times = [...dates, summary.closesAt, summary.live?.lastCalledAt].filter((atMs) => atMs !== undefined)
+  return times.length > 0 && Math.max(...times) < nowMs - currentAfterCloseMs
+}
 
 /** Sorts by a time, with the sales that have none last. */
 const sortByTime = (
@@ -99,8 +80,11 @@ export function arrangeSales(sales: readonly CurrentSale[], nowMs: number): Arra
   )
   const ahead = inOrder.filter((current) => !hasBegun(current))
 
-  const findEnd = (current: CurrentSale): number | undefined =>
-    current !== called && live.includes(current) ? 0 : findNextDate(current.sale, nowMs)
+  function findEnd(current: CurrentSale): number | undefined {
+    if (old.includes(current)) return undefined
+    if (current !== called && live.includes(current)) return 0
+    return current.summary.closesAt ?? findClosingTime(current.sale)
+  }
   const findStart = (current: CurrentSale): number | undefined =>
     old.includes(current) ? undefined : current.sale.opensAt
   return {

@@ -13,9 +13,11 @@ import { useTick } from '../base/ui/countdown.tsx'
 import { Icon } from '../base/ui/icon.tsx'
 import { useWatchedLot } from '../base/ui/use-watched-lot.ts'
 import { momentInWords } from '../base/words.ts'
-import { type CurrentSale, estimateClosingMs, isBeingCalled } from './arrangement.ts'
+import { type CurrentSale, isBeingCalled } from './arrangement.ts'
 
 const checkEveryMs = 1_000
+/** A sale's lots are "closing now" if the next one closes within this time. */
+const closingNowMs = 3_600_000
 
 interface RowHeadProps {
   readonly title: string
@@ -66,9 +68,9 @@ export function LotRow({ ids }: { readonly ids: readonly AuctionId[] }): JSX.Ele
 export const nameKind = (sale: SaleBody): string => describeKind(sale) ?? t`Timed auction`
 
 /** Whether the sale's closing time has passed, and says nothing about the lots that are left. */
-function hasOutlivedClose(sale: SaleBody, nowMs: number): boolean {
-  const closingMs = sale.sections === undefined ? estimateClosingMs(sale) : 0
-  return (findClosingTime(sale) ?? nowMs) + closingMs < nowMs
+function hasOutlivedClose({ sale, summary }: CurrentSale, nowMs: number): boolean {
+  const isClosingNow = summary.open > 0 && (summary.closesAt ?? nowMs) <= nowMs + closingNowMs
+  return (findClosingTime(sale) ?? nowMs) < nowMs && (sale.sections !== undefined || !isClosingNow)
 }
 
 /** How far a sale that has begun has come, in a few words. */
@@ -76,7 +78,7 @@ function describeProgress(current: CurrentSale, nowMs: number): string | undefin
   const { sale, summary } = current
   if (sale.pausedAt !== undefined) return t`Paused`
   if (isBeingCalled(current, nowMs)) return t`Live now`
-  if ((hasAuctioneer(sale) && summary.open === 0) || hasOutlivedClose(sale, nowMs)) {
+  if ((hasAuctioneer(sale) && summary.open === 0) || hasOutlivedClose(current, nowMs)) {
     const count = summary.count - summary.over
     return plural(count, { one: t`1 lot to go`, other: t`${count} lots to go` })
   }

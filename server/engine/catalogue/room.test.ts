@@ -63,6 +63,18 @@ test('ranges keep the order, prefixes and letters', () => {
   for (const text of ['1..8', '3..1', '1,,2', '1..x']) expect(readLotRanges(text, 7)).toBeUndefined()
 })
 
+test('HOME1 the summary says when the next timed lot closes, also if that lot has a close of its own', async () => {
+  const id = await createSale(1)
+  await send(`/sales/${id}/lots`, { lot: '2', title: 'Late', openingBid: 100, durationMs: 86_400_000 })
+
+  for (const lot of ['1', '2']) {
+    const { closesAt } = (await house.ask(`/auctions/${id}:${lot}`)).body
+    expect((await search(id)).summary).toMatchObject({ closesAt })
+    await send(`/auctions/${id}:${lot}/close`)
+  }
+  expect((await search(id)).summary).not.toHaveProperty('closesAt')
+})
+
 test('ROOM1 CLIENT44 search and filters cover every lot, and follow bids and new lots', async () => {
   const id = await createSale(110)
   expect(await search(id)).toMatchObject({ lots: '1..110', summary: { count: 110, open: 110 } })

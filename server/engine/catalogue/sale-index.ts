@@ -173,6 +173,7 @@ export class SaleIndex {
     let hammer = 0
     let closing: Entry | undefined
     let opening: Entry | undefined
+    let nextCloseMs: number | undefined
     for (const entry of this.#entries.values()) {
       const { closesAt, opensAt, status } = entry.prices
       counts[status] += 1
@@ -180,6 +181,8 @@ export class SaleIndex {
       if (status === 'scheduled' && opensAt < (opening?.prices.opensAt ?? Infinity)) opening = entry
       if ((status === 'open' || status === 'paused') && closesAt < (closing?.prices.closesAt ?? Infinity))
         closing = entry
+      if (!entry.prices.live && !isEnded(entry.prices))
+        nextCloseMs = Math.min(closesAt, nextCloseMs ?? Infinity)
     }
     if (opening?.prices.live) {
       const next = findNextToCall(Array.from(this.#entries.values(), ({ prices }) => prices))
@@ -212,6 +215,7 @@ export class SaleIndex {
       ...(cancelled > 0 && { withdrawn: cancelled }),
       ...(first && { first: first.number }),
       ...(front && { front: front.number }),
+      ...(nextCloseMs !== undefined && { closesAt: nextCloseMs }),
       ...(live && { live }),
     }
   }

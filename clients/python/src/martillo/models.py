@@ -3549,6 +3549,7 @@ _SearchLotsResponse_summary = TypedDict("_SearchLotsResponse_summary", {
     "hammer": int,
     "first": NotRequired[str],
     "front": NotRequired[str],
+    "closesAt": NotRequired[int],
     "sections": NotRequired[list[_SearchLotsResponse_summary_sections]],
     "live": NotRequired[_SearchLotsResponse_summary_live],
 })
