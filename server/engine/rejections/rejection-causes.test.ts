@@ -122,16 +122,21 @@ test('an upgrade is advised only while the feature is off', async () => {
 
 test('a rejection is still reported when its cause cannot be read', async () => {
   const propose = house.cluster.propose.bind(house.cluster)
-  vi.spyOn(house.cluster, 'propose').mockImplementationOnce((...args) => {
-    house.cluster.readFailure = new ClusterError('unavailable', 'no leader')
+  // The server's own jobs propose commands too, and reads must work until the bid is proposed.
+  const spy = vi.spyOn(house.cluster, 'propose').mockImplementation((...args) => {
+    if (args[1].type === 'place_floor_bid')
+      house.cluster.readFailure = new ClusterError('unavailable', 'no leader')
     return propose(...args)
   })
+  onTestFinished(() => spy.mockRestore())
+
   expect(
     await post(`/auctions/${lot}/floor-bid`, { paddle: 9, amount: 1_000 }, house.operatorToken),
   ).toMatchObject({
     status: 403,
     body: { code: 'not_admitted' },
   })
+  expect(house.cluster.readFailure).toBeDefined()
 })
 
 test.each([
