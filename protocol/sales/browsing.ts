@@ -40,7 +40,7 @@ const summary = z.strictObject({
     .describe(
       'The next lot to close, or else to open. In a silent auction, only a live lot that is being called',
     ),
-  closesAt: instantMs.exactOptional().describe('When the next timed lot closes'),
+  closesAt: instantMs.exactOptional().describe('When the next timed lot closes, leaving out paused ones'),
   sections: z.array(sectionSummary).exactOptional().describe('The sections that have lots'),
   live: liveSummary.exactOptional().describe('Present while a live lot has not ended'),
 })

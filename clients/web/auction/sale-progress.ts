@@ -1,5 +1,4 @@
 /** Tells whether an auctioneer is at work in a sale. Pure. Source: docs/internals/spec.md LIVE16. */
-import { currentAfterCloseMs } from '../../../protocol/limits.ts'
 import type { LiveSummary } from '../../../protocol/sales/browsing.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 
@@ -14,9 +13,7 @@ export const findBreakTime = (live: LiveSummary | undefined): number =>
 
 /** Until when the sale counts as live, unless another lot is called. 0 if it has not begun, or is over. */
 export function findLiveUntil(live: LiveSummary | undefined): number {
-  if (live?.current === undefined) return findBreakTime(live)
-  // A lot that nobody has ended must not keep its sale live for ever.
-  return (live.lastCalledAt ?? Number.POSITIVE_INFINITY) + currentAfterCloseMs
+  return live?.current === undefined ? findBreakTime(live) : Number.POSITIVE_INFINITY
 }
 
 /** From when the sale's page features its next live lot, which is in this section. Without a date, that takes a first call. */

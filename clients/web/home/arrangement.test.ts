@@ -76,6 +76,14 @@ test('HOME1 a row takes its place from the next lot to close, whatever the dates
   expect(arrange(...sales).rows).toEqual(['Tonight', 'Own close, soon', 'Next week', 'Own close, later'])
 })
 
+test('HOME1 two sales whose lots are closing in turn keep their rows', () => {
+  const closeNextIn = (title: string, closesAt: number, seconds: number): CurrentSale =>
+    buildSale(title, { closesAt }, { ...running, closesAt: nowMs + seconds * 1_000 })
+  const wine = closeNextIn('Wine', nowMs - 1_000, 30)
+  for (const seconds of [10, 50])
+    expect(arrange(wine, closeNextIn('Books', nowMs - 2_000, seconds)).rows).toEqual(['Books', 'Wine'])
+})
+
 test('HOME1 old sales with a lot left come last, also after a live sale in its break', () => {
   const oneLeft = { scheduled: 1, over: 9, sold: 9 }
   const old = [27, 20, 13, 6].map((days) =>

@@ -10,6 +10,7 @@ import { findClosingTime } from '../auction/sale-words.ts'
 export const lotsPerRow = 4
 const rowsMax = 4
 const comingMax = 3
+const closingNowMs = 3_600_000
 
 export interface CurrentSale {
   readonly sale: SaleBody
@@ -27,6 +28,10 @@ export interface Arrangement {
 
 export const isBeingCalled = ({ sale, summary }: CurrentSale, nowMs: number): boolean =>
   sale.pausedAt === undefined && nowMs < findLiveUntil(summary.live)
+
+/** Whether the sale's closing time has passed, and its next lot closes within an hour. */
+export const isClosingNow = ({ sale, summary }: CurrentSale, nowMs: number): boolean =>
+  (findClosingTime(sale) ?? Infinity) <= nowMs && (summary.closesAt ?? Infinity) <= nowMs + closingNowMs
 
 export const hasLotsLeft = ({ lotIds }: CurrentSale): boolean => lotIds.length > 0
 
@@ -72,7 +77,7 @@ export function arrangeSales(sales: readonly CurrentSale[], nowMs: number): Arra
   // A sale that was published earlier keeps its place against a later one, until it is old.
   const [old, recent] = partition(sales, (current) => isOld(current, nowMs))
   const inOrder = [...recent.toReversed(), ...old]
-  const live = inOrder.filter((current) => isBeingCalled(current, nowMs))
+  const live = recent.toReversed().filter((current) => isBeingCalled(current, nowMs))
   // An auctioneer may have gone home with a lot still open.
   const called = live.find(({ summary }) => nowMs < findBreakTime(summary.live)) ?? live[0]
   const open = inOrder.filter((current) =>
@@ -83,6 +88,8 @@ export function arrangeSales(sales: readonly CurrentSale[], nowMs: number): Arra
   function findEnd(current: CurrentSale): number | undefined {
     if (old.includes(current)) return undefined
     if (current !== called && live.includes(current)) return 0
+    // Otherwise two sales whose lots close in turn would swap rows at every close.
+    if (isClosingNow(current, nowMs)) return findClosingTime(current.sale)
     return current.summary.closesAt ?? findClosingTime(current.sale)
   }
   const findStart = (current: CurrentSale): number | undefined =>

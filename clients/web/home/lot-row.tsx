@@ -13,11 +13,9 @@ import { useTick } from '../base/ui/countdown.tsx'
 import { Icon } from '../base/ui/icon.tsx'
 import { useWatchedLot } from '../base/ui/use-watched-lot.ts'
 import { momentInWords } from '../base/words.ts'
-import { type CurrentSale, isBeingCalled } from './arrangement.ts'
+import { type CurrentSale, isBeingCalled, isClosingNow } from './arrangement.ts'
 
 const checkEveryMs = 1_000
-/** A sale's lots are "closing now" if the next one closes within this time. */
-const closingNowMs = 3_600_000
 
 interface RowHeadProps {
   readonly title: string
@@ -68,9 +66,10 @@ export function LotRow({ ids }: { readonly ids: readonly AuctionId[] }): JSX.Ele
 export const nameKind = (sale: SaleBody): string => describeKind(sale) ?? t`Timed auction`
 
 /** Whether the sale's closing time has passed, and says nothing about the lots that are left. */
-function hasOutlivedClose({ sale, summary }: CurrentSale, nowMs: number): boolean {
-  const isClosingNow = summary.open > 0 && (summary.closesAt ?? nowMs) <= nowMs + closingNowMs
-  return (findClosingTime(sale) ?? nowMs) < nowMs && (sale.sections !== undefined || !isClosingNow)
+function hasOutlivedClose(current: CurrentSale, nowMs: number): boolean {
+  const { sale } = current
+  const hasPassed = (findClosingTime(sale) ?? Infinity) <= nowMs
+  return hasPassed && (sale.sections !== undefined || !isClosingNow(current, nowMs))
 }
 
 /** How far a sale that has begun has come, in a few words. */

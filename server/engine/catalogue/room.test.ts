@@ -63,14 +63,14 @@ test('ranges keep the order, prefixes and letters', () => {
   for (const text of ['1..8', '3..1', '1,,2', '1..x']) expect(readLotRanges(text, 7)).toBeUndefined()
 })
 
-test('HOME1 the summary says when the next timed lot closes, also if that lot has a close of its own', async () => {
+test('HOME1 the summary says when the next timed lot closes, also with a close of its own, but not while it is paused', async () => {
   const id = await createSale(1)
   await send(`/sales/${id}/lots`, { lot: '2', title: 'Late', openingBid: 100, durationMs: 86_400_000 })
 
-  for (const lot of ['1', '2']) {
+  for (const [lot, action] of Object.entries({ 1: 'pause', 2: 'close' })) {
     const { closesAt } = (await house.ask(`/auctions/${id}:${lot}`)).body
     expect((await search(id)).summary).toMatchObject({ closesAt })
-    await send(`/auctions/${id}:${lot}/close`)
+    await send(`/auctions/${id}:${lot}/${action}`)
   }
   expect((await search(id)).summary).not.toHaveProperty('closesAt')
 })

@@ -181,7 +181,7 @@ export class SaleIndex {
       if (status === 'scheduled' && opensAt < (opening?.prices.opensAt ?? Infinity)) opening = entry
       if ((status === 'open' || status === 'paused') && closesAt < (closing?.prices.closesAt ?? Infinity))
         closing = entry
-      if (!entry.prices.live && !isEnded(entry.prices))
+      if (!entry.prices.live && (status === 'open' || status === 'scheduled'))
         nextCloseMs = Math.min(closesAt, nextCloseMs ?? Infinity)
     }
     if (opening?.prices.live) {
