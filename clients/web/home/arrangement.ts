@@ -88,7 +88,7 @@ export function arrangeSales(sales: readonly CurrentSale[], nowMs: number): Arra
   function findEnd(current: CurrentSale): number | undefined {
     if (old.includes(current)) return undefined
     if (current !== called && live.includes(current)) return 0
-    // Otherwise two sales whose lots close in turn would swap rows at every close.
+    // While lots are closing, the next close keeps moving, and two such sales would keep swapping rows. So a fixed time counts.
     if (isClosingNow(current, nowMs)) return findClosingTime(current.sale)
     return current.summary.closesAt ?? findClosingTime(current.sale)
   }

@@ -122,7 +122,7 @@ test('an upgrade is advised only while the feature is off', async () => {
 
 test('a rejection is still reported when its cause cannot be read', async () => {
   const propose = house.cluster.propose.bind(house.cluster)
-  // The server's own jobs propose commands too, and reads must work until the bid is proposed.
+  // Reads must begin to fail only at the bid's own command. A background job, such as the heartbeat, may propose one first.
   const spy = vi.spyOn(house.cluster, 'propose').mockImplementation((...args) => {
     if (args[1].type === 'place_floor_bid')
       house.cluster.readFailure = new ClusterError('unavailable', 'no leader')
