@@ -63,8 +63,8 @@ async function tryStyles(url: string, timeoutMs: number): Promise<boolean> {
 async function tryScript(url: string, timeoutMs: number): Promise<boolean> {
   if (findLink('modulepreload', url)) return true
   const hasArrived = await download(url, timeoutMs)
-  // The page then holds the script, even if the cache drops it.
-  if (hasArrived) addLink('modulepreload', url)
+  // The page then holds the script, even if the cache drops it. Another view may have loaded it meanwhile.
+  if (hasArrived && !findLink('modulepreload', url)) addLink('modulepreload', url)
   return hasArrived
 }
 
