@@ -76,26 +76,41 @@ test('HOME1 a row takes its place from the next lot to close, whatever the dates
   expect(arrange(...sales).rows).toEqual(['Tonight', 'Own close, soon', 'Next week', 'Own close, later'])
 })
 
-test('HOME1 two sales whose lots are closing in turn keep their rows', () => {
-  const closeNextIn = (title: string, closesAt: number, seconds: number): CurrentSale =>
-    buildSale(title, { closesAt }, { ...running, closesAt: nowMs + seconds * 1_000 })
-  const wine = closeNextIn('Wine', nowMs - 1_000, 30)
-  for (const seconds of [10, 50])
-    expect(arrange(wine, closeNextIn('Books', nowMs - 2_000, seconds)).rows).toEqual(['Books', 'Wine'])
-})
+test.each([{ closesAt: nowMs - 1_000 }, {}])(
+  'HOME1 two sales whose lots are closing in turn keep their rows, with the terms %j',
+  (terms) => {
+    const closeNextIn = (title: string, seconds: number): CurrentSale =>
+      buildSale(title, terms, { ...running, closesAt: nowMs + seconds * 1_000 })
+    for (const seconds of [10, 50])
+      expect(arrange(closeNextIn('Wine', 30), closeNextIn('Books', seconds)).rows).toEqual(['Wine', 'Books'])
+  },
+)
 
-test('HOME1 old sales with a lot left come last, also after a live sale in its break', () => {
-  const oneLeft = { scheduled: 1, over: 9, sold: 9 }
-  const old = [27, 20, 13, 6].map((days) =>
-    buildSale(`${days} days ago`, { closesAt: nowMs - days * dayMs }, oneLeft),
-  )
-  const resting = buildSale(
-    'Break',
-    {},
-    { ...oneLeft, live: { uncalled: '10', lastCalledAt: nowMs - dayMs } },
-  )
-  const tonight = buildSale('Tonight', { closesAt: nowMs + hourMs }, running)
-  expect(arrange(...old, resting, tonight).rows).toEqual(['Tonight', 'Break', '6 days ago', '13 days ago'])
+test.each([1, 24, 48, 100, 600])(
+  'HOME1 sales that closed %i hours ago with a lot left come after those that go on, the latest first',
+  (hours) => {
+    const oneLeft = { scheduled: 0, over: 9, sold: 9 }
+    const past = [3, 2, 1, 0].map((earlier) =>
+      buildSale(`Past ${earlier}`, { closesAt: nowMs - (hours + earlier) * hourMs }, oneLeft),
+    )
+    const live = { uncalled: '10', lastCalledAt: nowMs - hourMs / 2 }
+    const resting = buildSale('Break', {}, { ...oneLeft, scheduled: 1, live })
+    const closesAt = nowMs + 150 * hourMs
+    const timed = buildSale('Timed', { closesAt }, { ...running, closesAt })
+    expect(arrange(...past, resting, timed).rows).toEqual(['Timed', 'Break', 'Past 0', 'Past 1'])
+  },
+)
+
+test('HOME1 a paused sale keeps its place until its closing time, and then leads the sales that wait', () => {
+  const buildPaused = (title: string, closesAt: number): CurrentSale =>
+    buildSale(title, { closesAt, pausedAt: nowMs }, { scheduled: 0 })
+  const sales = [
+    buildSale('Yesterday', { closesAt: nowMs - dayMs }, { scheduled: 0, over: 9, sold: 9 }),
+    buildPaused('Overdue', nowMs - 5 * dayMs),
+    buildSale('Tomorrow', {}, { ...running, closesAt: nowMs + dayMs }),
+    buildPaused('Tonight', nowMs + hourMs),
+  ]
+  expect(arrange(...sales).rows).toEqual(['Tonight', 'Tomorrow', 'Overdue', 'Yesterday'])
 })
 
 test('HOME1 live sales that never took place come after the next one, and a late start keeps its place', () => {

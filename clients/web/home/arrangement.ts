@@ -1,5 +1,5 @@
 /** Decides where each current sale stands on the home page. Pure. Source: docs/internals/spec.md HOME1. */
-import { partition } from 'es-toolkit'
+import { compact, maxBy, partition } from 'es-toolkit'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { currentAfterCloseMs } from '../../../protocol/limits.ts'
 import type { CatalogueSummary } from '../../../protocol/sales/browsing.ts'
@@ -10,7 +10,8 @@ import { findClosingTime } from '../auction/sale-words.ts'
 export const lotsPerRow = 4
 const rowsMax = 4
 const comingMax = 3
-const closingNowMs = 3_600_000
+/** Closes within this time rank equally. Otherwise two sales whose lots close in turn would keep swapping rows. */
+const soonMs = 300_000
 
 export interface CurrentSale {
   readonly sale: SaleBody
@@ -28,10 +29,6 @@ export interface Arrangement {
 
 export const isBeingCalled = ({ sale, summary }: CurrentSale, nowMs: number): boolean =>
   sale.pausedAt === undefined && nowMs < findLiveUntil(summary.live)
-
-/** Whether the sale's closing time has passed, and its next lot closes within an hour. */
-export const isClosingNow = ({ sale, summary }: CurrentSale, nowMs: number): boolean =>
-  (findClosingTime(sale) ?? Infinity) <= nowMs && (summary.closesAt ?? Infinity) <= nowMs + closingNowMs
 
 export const hasLotsLeft = ({ lotIds }: CurrentSale): boolean => lotIds.length > 0
 
@@ -56,11 +53,22 @@ const hasBegun = (current: CurrentSale): boolean =>
 const hasUncalledBidding = (current: CurrentSale): boolean =>
   countRunning(current) > Number(current.summary.live?.current !== undefined)
 
-/** Whether every time that is known of the sale is over three days ago. It is still current if one lot has not ended. */
-function isOld({ sale, summary }: CurrentSale, nowMs: number): boolean {
+/** The latest of the sale's dates, its pause, its last call and its next close. */
+function findLastTime({ sale, summary }: CurrentSale): number | undefined {
   const dates = [sale, ...(sale.sections ?? [])].flatMap(({ closesAt, opensAt }) => [opensAt, closesAt])
-  const times = [...dates, summary.closesAt, summary.live?.lastCalledAt].filter((atMs) => atMs !== undefined)
-  return times.length > 0 && Math.max(...times) < nowMs - currentAfterCloseMs
+  const times = [...dates, sale.pausedAt, summary.closesAt, summary.live?.lastCalledAt]
+  return maxBy(compact(times), (atMs) => atMs)
+}
+
+/** A sale is still current after three days if one lot has not ended. */
+const isOld = (current: CurrentSale, nowMs: number): boolean =>
+  (findLastTime(current) ?? nowMs) < nowMs - currentAfterCloseMs
+
+/** A sale has no next close if its closing time has passed, and its remaining lots wait for staff. */
+function findNextClose({ sale, summary }: CurrentSale, nowMs: number): number | undefined {
+  if (summary.closesAt !== undefined) return Math.max(summary.closesAt, nowMs + soonMs)
+  const closesAt = findClosingTime(sale)
+  return closesAt !== undefined && closesAt > nowMs ? closesAt : undefined
 }
 
 /** Sorts by a time, with the sales that have none last. */
@@ -85,18 +93,15 @@ export function arrangeSales(sales: readonly CurrentSale[], nowMs: number): Arra
   )
   const ahead = inOrder.filter((current) => !hasBegun(current))
 
-  function findEnd(current: CurrentSale): number | undefined {
-    if (old.includes(current)) return undefined
-    if (current !== called && live.includes(current)) return 0
-    // While lots are closing, the next close keeps moving, and two such sales would keep swapping rows. So a fixed time counts.
-    if (isClosingNow(current, nowMs)) return findClosingTime(current.sale)
-    return current.summary.closesAt ?? findClosingTime(current.sale)
-  }
+  const findEnd = (current: CurrentSale): number | undefined =>
+    current !== called && live.includes(current) ? 0 : findNextClose(current, nowMs)
+  const [ending, waiting] = partition(open, (current) => findEnd(current) !== undefined)
+  const findAge = (current: CurrentSale): number => nowMs - (findLastTime(current) ?? 0)
   const findStart = (current: CurrentSale): number | undefined =>
     old.includes(current) ? undefined : current.sale.opensAt
   return {
     called,
-    rows: sortByTime(open, findEnd).slice(0, rowsMax),
+    rows: [...sortByTime(ending, findEnd), ...sortByTime(waiting, findAge)].slice(0, rowsMax),
     coming: sortByTime(ahead, findStart).slice(0, comingMax),
   }
 }
