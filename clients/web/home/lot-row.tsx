@@ -2,18 +2,17 @@
 import type { ComponentChildren, JSX } from 'preact'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
-import { hasAuctioneer } from '../../../protocol/sales/sale-kinds.ts'
 import { LotCard, Star } from '../auction/lot-card.tsx'
 import { openPageBoard } from '../auction/page-board.ts'
-import { describeKind, describeSchedule, findClosingTime, isSilent } from '../auction/sale-words.ts'
+import { describeKind } from '../auction/sale-words.ts'
 import { hashOf, type Route } from '../base/route.ts'
 import { plural, t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { useTick } from '../base/ui/countdown.tsx'
 import { Icon } from '../base/ui/icon.tsx'
 import { useWatchedLot } from '../base/ui/use-watched-lot.ts'
-import { momentInWords } from '../base/words.ts'
-import { type CurrentSale, isBeingCalled, isClosingNow } from './arrangement.ts'
+import type { CurrentSale } from './arrangement.ts'
+import { describeProgress } from './progress.ts'
 
 const checkEveryMs = 1_000
 
@@ -64,33 +63,6 @@ export function LotRow({ ids }: { readonly ids: readonly AuctionId[] }): JSX.Ele
 }
 
 export const nameKind = (sale: SaleBody): string => describeKind(sale) ?? t`Timed auction`
-
-/** Whether the sale's closing time has passed, and says nothing about the lots that are left. */
-function hasOutlivedClose(current: CurrentSale, nowMs: number): boolean {
-  const { sale } = current
-  const hasPassed = (findClosingTime(sale) ?? Infinity) <= nowMs
-  return hasPassed && (sale.sections !== undefined || !isClosingNow(current, nowMs))
-}
-
-/** How far a sale that has begun has come, in a few words. */
-function describeProgress(current: CurrentSale, nowMs: number): string | undefined {
-  const { sale, summary } = current
-  if (sale.pausedAt !== undefined) return t`Paused`
-  if (isBeingCalled(current, nowMs)) return t`Live now`
-  if ((hasAuctioneer(sale) && summary.open === 0) || hasOutlivedClose(current, nowMs)) {
-    const count = summary.count - summary.over
-    return plural(count, { one: t`1 lot to go`, other: t`${count} lots to go` })
-  }
-
-  const closesAt = findClosingTime(sale)
-  if (closesAt === undefined || sale.sections !== undefined) return describeSchedule(sale, undefined, nowMs)
-  if (closesAt <= nowMs) return t`Lots are closing now`
-  const dayOf = (atMs: number): string => momentInWords(atMs, sale.timeZone, 'day')
-  if (dayOf(closesAt) !== dayOf(nowMs)) return describeSchedule(sale, undefined, nowMs)
-
-  const time = momentInWords(closesAt, sale.timeZone, 'zonedMinute')
-  return isSilent(sale) ? t`Closes at ${time}` : t`Closes from ${time}`
-}
 
 interface SaleRowProps {
   readonly current: CurrentSale
