@@ -74,7 +74,7 @@ The guests go on bidding while their pages reconnect, and then all lots close to
 [Choosing a machine](../operating/one-server.md#choosing-a-machine) turns these figures into advice.
 
 Some guests run the pages' code, and the others replay their requests on other lots. None loads pictures. **The limits on registrations and the extension after a failure are raised.**
-The server has a lower CPU priority than the load generator. Each column is one run. Among several rounds, it is the one with the median recovery.`,
+The server has a lower CPU priority than the load generator. Each column is one run. Among several rounds, it is the one with the median recovery. Compare only columns that ran on the same processor.`,
     comparison: {
       heads: ['Measurement', ...runs.map(nameEnding)],
       rows: Object.entries(endingRows).map(([title, write]) => [
