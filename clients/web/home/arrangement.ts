@@ -10,7 +10,7 @@ import { findClosingTime } from '../auction/sale-words.ts'
 export const lotsPerRow = 4
 const rowsMax = 4
 const comingMax = 3
-/** Closes within this time rank equally. Otherwise two sales whose lots close in turn would keep swapping rows. */
+/** Sales whose next lot closes this soon count as a tie. Otherwise two of them could swap rows each time a lot closes. */
 const soonMs = 300_000
 
 export interface CurrentSale {
@@ -60,11 +60,11 @@ function findLastTime({ sale, summary }: CurrentSale): number | undefined {
   return maxBy(compact(times), (atMs) => atMs)
 }
 
-/** A sale is still current after three days if one lot has not ended. */
+/** Whether the sale's last time is over three days ago. Such a sale is only listed because a lot has not ended. */
 const isOld = (current: CurrentSale, nowMs: number): boolean =>
   (findLastTime(current) ?? nowMs) < nowMs - currentAfterCloseMs
 
-/** A sale has no next close if its closing time has passed, and its remaining lots wait for staff. */
+/** When the sale's next lot closes, or else its closing time if that is still ahead. Without either, its lots wait for staff. */
 function findNextClose({ sale, summary }: CurrentSale, nowMs: number): number | undefined {
   if (summary.closesAt !== undefined) return Math.max(summary.closesAt, nowMs + soonMs)
   const closesAt = findClosingTime(sale)

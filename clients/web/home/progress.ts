@@ -1,4 +1,4 @@
-/** Says in a few words how far a sale that has begun has come. Pure. */
+/** The status beside a sale's title on the home page, such as "Live now" or "3 lots to go". Pure. */
 import { hasAuctioneer } from '../../../protocol/sales/sale-kinds.ts'
 import { describeSchedule, findClosingTime, isSilent } from '../auction/sale-words.ts'
 import { plural, t } from '../base/text.ts'
@@ -8,7 +8,7 @@ import { type CurrentSale, isBeingCalled } from './arrangement.ts'
 /** A sale's lots are "closing now" if one is open, and the next close is within this time. */
 const closingNowMs = 3_600_000
 
-/** Whether the sale's closing time has passed, and says nothing about the lots that are left. */
+/** Whether the sale's closing time has passed and does not apply to the remaining lots, so that the row shows their number. */
 function hasOutlivedClose({ sale, summary }: CurrentSale, nowMs: number): boolean {
   const isClosingNow = summary.open > 0 && (summary.closesAt ?? Infinity) <= nowMs + closingNowMs
   const hasPassed = (findClosingTime(sale) ?? Infinity) <= nowMs
