@@ -1,11 +1,11 @@
 /** An online bidder on a small phone, in Chromium: five live lots under one thumb, and the first screen of a timed sale. */
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import type { HouseHttp } from '../../clients/core/index.ts'
 import type { AuctionId, SaleId } from '../../protocol/ids.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { waitForText } from '../support/journey.ts'
-import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { type House, removeFolder, startHouse, temporaryFolder, until } from '../support/processes.ts'
 import { keepScreenshot } from '../support/screenshots.ts'
 import { keepSignedInPages } from '../support/signed-in-pages.ts'
 
@@ -112,6 +112,51 @@ test.runIf(here)('TAP15 the bid button stays in place and uncovered through five
   expect(await page.evaluate('[...sightings]')).toEqual([expect.stringMatching(/^16,/)])
   expect(await page.locator('.notice').count()).toBe(0)
   await page.evaluate('delete window.sightings')
+})
+
+test.runIf(here)('SALE5 only a later bid ends a fair warning, whichever reaches the page first', async () => {
+  const { lots } = await createSale({ mode: 'live' })
+  const lot = lots[0] as AuctionId
+  await operator.direct(lot, 'open', {})
+  const page = await browser.newPage(phone)
+  onTestFinished(() => page.close())
+  let heldWord: string | undefined
+  const held: (() => void)[] = []
+  await page.routeWebSocket(/\/ws$/, (socket) =>
+    socket.connectToServer().onMessage((frame) => {
+      if (heldWord !== undefined && String(frame).includes(heldWord)) held.push(() => socket.send(frame))
+      else socket.send(frame)
+    }),
+  )
+  async function release(): Promise<void> {
+    await until('a frame is held', () => held.length > 0)
+    heldWord = undefined
+    for (const pass of held.splice(0)) pass()
+  }
+  const warn = (text: string) => operator.direct(lot, 'announce', { kind: 'fair_warning', text })
+  const warnings = page.locator('.rostrum .warning')
+  await page.goto(`${house.url}/#/sign-in/${token}`)
+  await waitForText(page, 'You are signed in.')
+  await page.goto(`${house.url}/#/auction/${lot}`)
+  await page.locator('.bid-button[aria-disabled=false]').waitFor()
+
+  heldWord = 'bid_placed'
+  await raise(rival, lot)
+  await warn('Going once')
+  await waitForText(warnings, 'Going once')
+  await release()
+  await waitForText(page.locator('.bid-button'), '$110')
+  expect(await warnings.allTextContents()).toEqual(['Going once'])
+
+  heldWord = 'announced'
+  await warn('Going twice')
+  await raise(ada, lot)
+  await waitForText(page, 'You are in the lead')
+  await warnings.waitFor({ state: 'detached' })
+  await release()
+  await operator.direct(lot, 'announce', { text: 'It keeps good time' })
+  await waitForText(page, 'It keeps good time')
+  expect(await warnings.allTextContents()).toEqual([])
 })
 
 test.runIf(here)(

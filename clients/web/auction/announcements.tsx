@@ -12,6 +12,7 @@ import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { StreamEventBody } from '../../../protocol/socket/server-frames.ts'
 import { isEnded } from '../../core/index.ts'
 import { t } from '../base/text.ts'
+import { useLotApp } from '../base/ui/app-context.ts'
 import { Icon } from '../base/ui/icon.tsx'
 import { momentInWords } from '../base/words.ts'
 
@@ -28,19 +29,32 @@ interface AnnouncementsProps {
   readonly auction: AuctionView
 }
 
-/** The fair warning that is in force. `auction` is `undefined` while it loads. */
+/**
+ * The fair warning that is in force. `auction` is `undefined` while it loads.
+ * Warnings and bids come on different streams and can overtake each other, so the server's times decide which was later.
+ */
 export function useWarning(
   said: readonly Announced[],
   auction: AuctionView | undefined,
 ): Announced | undefined {
-  const seen = useRef<{ bidCount?: number; cleared?: Announced | undefined }>({}).current
-  if (auction === undefined) return undefined
+  const { session } = useLotApp()
+  const id = auction?.id
+  // Not a signal: the new `auction` causes the render, at a pace that a flood of bids does not raise.
+  const clearedAtMs = useRef(0)
+  useLayoutEffect(() => {
+    if (id === undefined) return
+    let bidCount: number | undefined
+    return session.watch(id, (heard) => {
+      if (heard.type === 'refused') return
+      bidCount ??= heard.auction.bidCount
+      if (heard.auction.bidCount !== bidCount || isEnded(heard.auction))
+        clearedAtMs.current = heard.type === 'event' ? heard.event.serverTime : session.serverNowMs()
+      bidCount = heard.auction.bidCount
+    })
+  }, [session, id])
 
-  const warning = said.findLast(({ kind }) => kind === 'fair_warning')
-  seen.bidCount ??= auction.bidCount
-  if (auction.bidCount !== seen.bidCount || isEnded(auction)) seen.cleared = warning
-  seen.bidCount = auction.bidCount
-  return warning === seen.cleared ? undefined : warning
+  if (auction === undefined || isEnded(auction)) return undefined
+  return said.findLast(({ kind, serverTime }) => kind === 'fair_warning' && serverTime > clearedAtMs.current)
 }
 
 export function Announcements({ said, auction }: AnnouncementsProps): JSX.Element {
