@@ -258,7 +258,9 @@ describe.runIf(here)('with two servers', () => {
     await goTo(page, `#/auction/${auctionId}`)
     await until('the lot is open', async () => (await seller.auction(auctionId)).status === 'open')
     await rival.placeBid({ auctionId, amount: 10_000, kind: 'exact' })
-    await waitForText(desk, '$100')
+    // A page hears only the warnings that come after it has subscribed.
+    await waitForText(page.locator('.bid-button'), '$110')
+    await findButton(desk, /^Sell to.*100/).waitFor()
     await findButton(desk, 'Fair warning').click()
     await waitForText(page, 'Fair warning')
 

@@ -39,22 +39,46 @@ const disabledFeatures = [
   'ThirdPartyStoragePartitioning',
 ]
 
-/**
- * A live read can show a change before the reply to its request has closed the form. That is rare, except on a busy
- * machine. This makes it the rule, which exposes a test that goes on too early.
- */
-function delayReplies(browser: Browser, delayMs: number): void {
+/** A live read can show a change before the reply to its request has closed the form. */
+function delayReplies(delayMs: number): void {
+  const { fetch, setTimeout } = globalThis
+  globalThis.fetch = async (address, request) => {
+    const response = await fetch(address, request)
+    if ((request?.method ?? 'GET') !== 'GET') await new Promise((resolve) => setTimeout(resolve, delayMs))
+    return response
+  }
+}
+
+/** A page can look ready before it has subscribed, and a test's own request can overtake what the page hears. */
+function delayFrames(delayMs: number): void {
+  const { setTimeout } = globalThis
+  globalThis.WebSocket = class extends WebSocket {
+    constructor(...args: ConstructorParameters<typeof WebSocket>) {
+      super(...args)
+      this.addEventListener('message', (event) => {
+        if (!event.isTrusted) return
+        event.stopImmediatePropagation()
+        setTimeout(() => this.dispatchEvent(new MessageEvent('message', { data: event.data })), delayMs)
+      })
+    }
+
+    override send(...args: Parameters<WebSocket['send']>): void {
+      setTimeout(() => this.readyState === this.OPEN && super.send(...args), delayMs)
+    }
+  }
+}
+
+/** These scripts run in each page. They make a busy machine's rare timing the rule, which exposes a test that goes on too early. */
+const delays = { TEST_REPLY_DELAY_MS: delayReplies, TEST_FRAME_DELAY_MS: delayFrames }
+
+function addDelays(browser: Browser): void {
   const newContext = browser.newContext.bind(browser)
   browser.newContext = async (options) => {
     const context = await newContext(options)
-    await context.addInitScript((ms) => {
-      const { fetch, setTimeout } = globalThis
-      globalThis.fetch = async (address, request) => {
-        const response = await fetch(address, request)
-        if ((request?.method ?? 'GET') !== 'GET') await new Promise((resolve) => setTimeout(resolve, ms))
-        return response
-      }
-    }, delayMs)
+    for (const [variable, delay] of Object.entries(delays)) {
+      const delayMs = Number(process.env[variable] ?? 0)
+      if (delayMs > 0) await context.addInitScript(delay, delayMs)
+    }
     return context
   }
 }
@@ -91,7 +115,6 @@ export async function openChromium(args: readonly string[] = []): Promise<Browse
   })
   browsers.push(browser)
   await countCpuAtClose(browser)
-  const delayMs = Number(process.env['TEST_REPLY_DELAY_MS'] ?? 0)
-  if (delayMs > 0) delayReplies(browser, delayMs)
+  addDelays(browser)
   return browser
 }
