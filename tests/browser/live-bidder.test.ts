@@ -159,6 +159,25 @@ test.runIf(here)('SALE5 only a later bid ends a fair warning, whichever reaches 
   expect(await warnings.allTextContents()).toEqual([])
 })
 
+test.runIf(here)('SALE5 a reopened lot does not come back with its old fair warning', async () => {
+  const { id, lots } = await createSale({ mode: 'live' })
+  const first = lots[0] as AuctionId
+  await operator.direct(first, 'open', {})
+  const page = await open(token, `sale/${id}`, phone)
+  const status = page.locator('.bid-bar-summary')
+  const ready = page.locator('.bid-button[aria-disabled=false]', { hasText: 'Place bid' })
+  await ready.waitFor()
+  await operator.direct(first, 'announce', { kind: 'fair_warning', text: 'Fair warning' })
+  await waitForText(status, 'Fair warning')
+  await operator.manage(first, 'close')
+  await waitForText(status, 'Lot 2')
+
+  await operator.send('POST', `/auctions/${first}/reopen`, {})
+  await waitForText(status, 'Lot 1')
+  await ready.waitFor()
+  expect(await page.getByText('Fair warning').count()).toBe(0)
+})
+
 test.runIf(here)(
   'SALE7 KIND3 TAP16 a timed sale starts with its pickup and lots, and later with an uncovered button',
   async () => {

@@ -7,7 +7,7 @@
 
 import { signal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { useLayoutEffect, useRef } from 'preact/hooks'
+import { useLayoutEffect, useMemo, useRef } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { StreamEventBody } from '../../../protocol/socket/server-frames.ts'
 import { isEnded } from '../../core/index.ts'
@@ -29,32 +29,52 @@ interface AnnouncementsProps {
   readonly auction: AuctionView
 }
 
+interface EventTimes {
+  /** The lot's latest event. */
+  seq: number
+  atMs: number
+  /** The time of its latest bid or retraction. */
+  bidAtMs: number
+}
+
+/** Notes the times of a lot's events, without causing a render. A snapshot or a response has no such time. */
+function useEventTimes(id: AuctionView['id'] | undefined): Readonly<EventTimes> {
+  const { session } = useLotApp()
+  const times = useMemo((): EventTimes => ({ seq: -1, atMs: 0, bidAtMs: 0 }), [id])
+  useLayoutEffect(() => {
+    if (id === undefined) return
+    return session.watch(id, (heard) => {
+      if (heard.type !== 'event') return
+      const { seq, serverTime, type } = heard.event
+      times.seq = seq
+      times.atMs = serverTime
+      if (type === 'bid_placed' || type === 'bid_retracted') times.bidAtMs = serverTime
+    })
+  }, [session, id])
+  return times
+}
+
 /**
  * The fair warning that is in force. `auction` is `undefined` while it loads.
- * Warnings and bids come on different streams and can overtake each other, so the server's times decide which was later.
+ * Warnings and bids come on different streams and can overtake each other, so their times outrank the order of arrival.
  */
 export function useWarning(
   said: readonly Announced[],
   auction: AuctionView | undefined,
 ): Announced | undefined {
-  const { session } = useLotApp()
-  const id = auction?.id
-  // Not a signal: the new `auction` causes the render, at a pace that a flood of bids does not raise.
-  const clearedAtMs = useRef(0)
-  useLayoutEffect(() => {
-    if (id === undefined) return
-    let bidCount: number | undefined
-    return session.watch(id, (heard) => {
-      if (heard.type === 'refused') return
-      bidCount ??= heard.auction.bidCount
-      if (heard.auction.bidCount !== bidCount || isEnded(heard.auction))
-        clearedAtMs.current = heard.type === 'event' ? heard.event.serverTime : session.serverNowMs()
-      bidCount = heard.auction.bidCount
-    })
-  }, [session, id])
+  const seen = useRef<{ bidCount?: number; cleared?: Announced | undefined }>({}).current
+  const times = useEventTimes(auction?.id)
+  if (auction === undefined) return undefined
 
-  if (auction === undefined || isEnded(auction)) return undefined
-  return said.findLast(({ kind, serverTime }) => kind === 'fair_warning' && serverTime > clearedAtMs.current)
+  const hasMoved = auction.bidCount !== (seen.bidCount ?? auction.bidCount)
+  seen.bidCount = auction.bidCount
+  const warning = said.findLast(({ kind }) => kind === 'fair_warning')
+  if (warning === undefined) return undefined
+
+  const isViewOlder = auction.seq <= times.seq && times.atMs < warning.serverTime
+  const isOvertaken = times.bidAtMs > warning.serverTime || (hasMoved && !isViewOlder)
+  if (isOvertaken || isEnded(auction)) seen.cleared = warning
+  return warning === seen.cleared ? undefined : warning
 }
 
 export function Announcements({ said, auction }: AnnouncementsProps): JSX.Element {

@@ -54,6 +54,9 @@ export function SalePage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
   function happened(event: SaleEvent): void {
     lots.happened(event)
     if (event.type === 'announced') said.value = [...said.value, event].slice(-announcementsKept)
+    // A lot that is reopened must not come back with its old warning.
+    if (event.type === 'lot_changed' && said.value.some(({ lot }) => lot === event.lot))
+      said.value = said.value.filter(({ kind, lot }) => kind === 'note' || lot !== event.lot)
   }
 
   if (sale === null) return <Missing />
