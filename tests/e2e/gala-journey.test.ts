@@ -565,6 +565,7 @@ describe
 
         await waitForText(cashier.getByRole('dialog'), /^Paid$/)
         await findButton(cashier, 'Close').click()
+        await waitForBalance(cashier, 0)
         await findButton(cashier, 'Mark collected').click()
         await waitForText(cashier, /^Collected /)
       })
