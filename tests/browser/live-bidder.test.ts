@@ -159,23 +159,37 @@ test.runIf(here)('SALE5 only a later bid ends a fair warning, whichever reaches 
   expect(await warnings.allTextContents()).toEqual([])
 })
 
-test.runIf(here)('SALE5 a reopened lot does not come back with its old fair warning', async () => {
+test.runIf(here)('SALE5 a lot that is featured again does not bring its old fair warning', async () => {
   const { id, lots } = await createSale({ mode: 'live' })
-  const first = lots[0] as AuctionId
+  const [first, second] = lots as [AuctionId, AuctionId]
   await operator.direct(first, 'open', {})
   const page = await open(token, `sale/${id}`, phone)
   const status = page.locator('.bid-bar-summary')
   const ready = page.locator('.bid-button[aria-disabled=false]', { hasText: 'Place bid' })
   await ready.waitFor()
-  await operator.direct(first, 'announce', { kind: 'fair_warning', text: 'Fair warning' })
-  await waitForText(status, 'Fair warning')
+
+  async function warn(): Promise<void> {
+    await operator.direct(first, 'announce', { kind: 'fair_warning', text: 'Fair warning' })
+    await waitForText(status, 'Fair warning')
+  }
+  async function expectFirstUnwarned(): Promise<void> {
+    await waitForText(status, 'Lot 1')
+    await ready.waitFor()
+    expect(await page.getByText('Fair warning').count()).toBe(0)
+  }
+
+  await warn()
   await operator.manage(first, 'close')
   await waitForText(status, 'Lot 2')
-
   await operator.send('POST', `/auctions/${first}/reopen`, {})
-  await waitForText(status, 'Lot 1')
-  await ready.waitFor()
-  expect(await page.getByText('Fair warning').count()).toBe(0)
+  await expectFirstUnwarned()
+
+  await warn()
+  await raise(rival, first)
+  await operator.direct(second, 'open', {})
+  await waitForText(status, 'Lot 2')
+  await operator.manage(second, 'close')
+  await expectFirstUnwarned()
 })
 
 test.runIf(here)(

@@ -9,7 +9,7 @@ import { signal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
-import type { StreamEventBody } from '../../../protocol/socket/server-frames.ts'
+import type { PublicEventFrame, StreamEventBody } from '../../../protocol/socket/server-frames.ts'
 import { isEnded } from '../../core/index.ts'
 import { t } from '../base/text.ts'
 import { useLotApp } from '../base/ui/app-context.ts'
@@ -29,18 +29,20 @@ interface AnnouncementsProps {
   readonly auction: AuctionView
 }
 
+const clearingTypes: readonly PublicEventFrame['type'][] = ['bid_placed', 'bid_retracted', 'lot_reopened']
+
 interface EventTimes {
   /** The lot's latest event. */
   seq: number
   atMs: number
-  /** The time of its latest bid or retraction. */
-  bidAtMs: number
+  /** The time of the latest event that ends a warning. */
+  clearedAtMs: number
 }
 
 /** Notes the times of a lot's events, without causing a render. A snapshot or a response has no such time. */
 function useEventTimes(id: AuctionView['id'] | undefined): Readonly<EventTimes> {
   const { session } = useLotApp()
-  const times = useMemo((): EventTimes => ({ seq: -1, atMs: 0, bidAtMs: 0 }), [id])
+  const times = useMemo((): EventTimes => ({ seq: -1, atMs: 0, clearedAtMs: 0 }), [id])
   useLayoutEffect(() => {
     if (id === undefined) return
     return session.watch(id, (heard) => {
@@ -48,7 +50,7 @@ function useEventTimes(id: AuctionView['id'] | undefined): Readonly<EventTimes> 
       const { seq, serverTime, type } = heard.event
       times.seq = seq
       times.atMs = serverTime
-      if (type === 'bid_placed' || type === 'bid_retracted') times.bidAtMs = serverTime
+      if (clearingTypes.includes(type)) times.clearedAtMs = serverTime
     })
   }, [session, id])
   return times
@@ -72,7 +74,7 @@ export function useWarning(
   if (warning === undefined) return undefined
 
   const isViewOlder = auction.seq <= times.seq && times.atMs < warning.serverTime
-  const isOvertaken = times.bidAtMs > warning.serverTime || (hasMoved && !isViewOlder)
+  const isOvertaken = times.clearedAtMs > warning.serverTime || (hasMoved && !isViewOlder)
   if (isOvertaken || isEnded(auction)) seen.cleared = warning
   return warning === seen.cleared ? undefined : warning
 }

@@ -5,9 +5,9 @@
  * Source: docs/reference/protocol.md, "Sales".
  */
 
-import { useSignal } from '@preact/signals'
+import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { useRef } from 'preact/hooks'
+import { useLayoutEffect, useRef } from 'preact/hooks'
 import type { SaleId } from '../../../protocol/ids.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { findTraits, hasAuctioneer } from '../../../protocol/sales/sale-kinds.ts'
@@ -17,6 +17,7 @@ import { ReachPrompt } from '../account/reach-prompt.tsx'
 import type { Announced } from '../auction/announcements.tsx'
 import type { LotState } from '../auction/lot-model.ts'
 import { isRoomOnly } from '../auction/sale-date.tsx'
+import { numberOf } from '../auction/sale-lots.ts'
 import type { SaleEvent, SaleVisit } from '../auction/sale-visit.ts'
 import { closesByClock, hasLiveLots, isSilent } from '../auction/sale-words.ts'
 import { maySell } from '../base/identity.ts'
@@ -38,6 +39,12 @@ import './sale.css'
 
 const announcementsKept = 20
 
+/** Only the featured lot's bids are watched, so a lot that comes back must not bring its old warning. */
+function dropWarnings(said: Signal<readonly Announced[]>, number: string | undefined): void {
+  const kept = said.peek().filter(({ kind, lot }) => kind === 'note' || lot !== number)
+  if (kept.length < said.peek().length) said.value = kept
+}
+
 export function SalePage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
   const app = useApp()
   const said = useSignal<readonly Announced[]>([])
@@ -54,9 +61,7 @@ export function SalePage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
   function happened(event: SaleEvent): void {
     lots.happened(event)
     if (event.type === 'announced') said.value = [...said.value, event].slice(-announcementsKept)
-    // A lot that is reopened must not come back with its old warning.
-    if (event.type === 'lot_changed' && said.value.some(({ lot }) => lot === event.lot))
-      said.value = said.value.filter(({ kind, lot }) => kind === 'note' || lot !== event.lot)
+    if (event.type === 'lot_changed' && event.status !== 'open') dropWarnings(said, event.lot)
   }
 
   if (sale === null) return <Missing />
@@ -67,7 +72,7 @@ export function SalePage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
         <div class="sale-waiting placeholder" />
       </section>
     )
-  return <Sale sale={sale} visit={visit} lots={lots} revision={revision} said={said.value} />
+  return <Sale sale={sale} visit={visit} lots={lots} revision={revision} said={said} />
 }
 
 function Missing(): JSX.Element {
@@ -88,7 +93,7 @@ interface SaleProps {
   readonly lots: ShownLots
   /** Rises when lots are added or change their status. */
   readonly revision: number
-  readonly said: readonly Announced[]
+  readonly said: Signal<readonly Announced[]>
 }
 
 function Sale({ sale, visit, lots, revision, said }: SaleProps): JSX.Element {
@@ -96,6 +101,8 @@ function Sale({ sale, visit, lots, revision, said }: SaleProps): JSX.Element {
   const marks = useShared(() => shareMarks(app, sale.id)).marks.value
   const isBeforeRostrum = useIsBeforeRostrum(sale, lots)
   const front = useFrontLot(sale, lots, isBeforeRostrum)
+  const frontNumber = front && numberOf(front)
+  useLayoutEffect(() => () => dropWarnings(said, frontNumber), [frontNumber])
   const isOver = stageOf(sale, lots) === 'over'
   // A timed section may run, and paper results may be in, before any lot is called.
   const hasBegun = front !== undefined || isOver || Boolean(lots.summary?.open || lots.summary?.sold)
@@ -145,7 +152,7 @@ function Sale({ sale, visit, lots, revision, said }: SaleProps): JSX.Element {
       </SaleCover>
       {hasSteps && <Steps />}
       {front !== undefined && (
-        <FrontLot lot={front} lots={lots} visit={visit} marks={marks} said={said} onChange={noteFront}>
+        <FrontLot lot={front} lots={lots} visit={visit} marks={marks} said={said.value} onChange={noteFront}>
           {join}
         </FrontLot>
       )}
