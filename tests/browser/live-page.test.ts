@@ -138,7 +138,7 @@ test.runIf(here).each(Object.entries(screens))(
     await direct(lot(1), 'open')
     const page = await open(ada.token, `sale/${id}`, { viewport, locale: 'en-US' })
     await waitForText(page, '29 lots to go')
-    // The cover shrinks once the page knows that the reader has a paddle.
+    // The sale's heading gets smaller once Ada's paddle has loaded, which moves the lot up. So measure after that.
     await page.locator('.front.pins-bid').waitFor()
     const findTop = async () => (await page.locator('.front').boundingBox())?.y
     const top = await findTop()

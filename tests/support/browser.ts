@@ -68,7 +68,7 @@ function delayFrames(delayMs: number): void {
   }
 }
 
-/** These scripts run in each page. They make a busy machine's rare timing the rule, which exposes a test that goes on too early. */
+/** These scripts run in each page. They imitate the delays of a busy machine, so that a test that waits too little fails. */
 const delays = { TEST_REPLY_DELAY_MS: delayReplies, TEST_FRAME_DELAY_MS: delayFrames }
 
 function addDelays(browser: Browser): void {

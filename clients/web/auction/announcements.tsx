@@ -32,14 +32,14 @@ interface AnnouncementsProps {
 const clearingTypes: readonly PublicEventFrame['type'][] = ['bid_placed', 'bid_retracted', 'lot_reopened']
 
 interface EventTimes {
-  /** The lot's latest event. */
+  /** The number and time of the lot's latest event. */
   seq: number
   atMs: number
-  /** The time of the latest event that ends a warning. */
+  /** When the latest bid, retraction or reopening happened. A warning from before then no longer applies. */
   clearedAtMs: number
 }
 
-/** Notes the times of a lot's events, without causing a render. A snapshot or a response has no such time. */
+/** Records the server's times of a lot's events, without causing a render. Snapshots and HTTP responses give no times. */
 function useEventTimes(id: AuctionView['id'] | undefined): Readonly<EventTimes> {
   const { session } = useLotApp()
   const times = useMemo((): EventTimes => ({ seq: -1, atMs: 0, clearedAtMs: 0 }), [id])
@@ -58,7 +58,8 @@ function useEventTimes(id: AuctionView['id'] | undefined): Readonly<EventTimes> 
 
 /**
  * The fair warning that is in force. `auction` is `undefined` while it loads.
- * Warnings and bids come on different streams and can overtake each other, so their times outrank the order of arrival.
+ * Warnings and bids come on different streams, so they can arrive out of order. If a bid's event gives its time, that decides
+ * which came first. Otherwise the order of arrival does.
  */
 export function useWarning(
   said: readonly Announced[],

@@ -60,11 +60,14 @@ function findLastTime({ sale, summary }: CurrentSale): number | undefined {
   return maxBy(compact(times), (atMs) => atMs)
 }
 
-/** Whether the sale's last time is over three days ago. Such a sale is only listed because a lot has not ended. */
+/** Whether all of the sale's dates and activity are over three days old. It is still listed because a lot has not ended. */
 const isOld = (current: CurrentSale, nowMs: number): boolean =>
   (findLastTime(current) ?? nowMs) < nowMs - currentAfterCloseMs
 
-/** When the sale's next lot closes, or else its closing time if that is still ahead. Without either, its lots wait for staff. */
+/**
+ * The time that orders the rows: the close of the sale's next lot, or else the sale's own closing time if that is in the future.
+ * Undefined if there is neither, which means that only staff can end the remaining lots.
+ */
 function findNextClose({ sale, summary }: CurrentSale, nowMs: number): number | undefined {
   if (summary.closesAt !== undefined) return Math.max(summary.closesAt, nowMs + soonMs)
   const closesAt = findClosingTime(sale)

@@ -39,7 +39,10 @@ import './sale.css'
 
 const announcementsKept = 20
 
-/** Only the featured lot's bids are watched, so a lot that comes back must not bring its old warning. */
+/**
+ * Forgets a lot's fair warnings when it ends or is no longer featured. The page stops following its bids then,
+ * and could not tell later whether a warning still applies.
+ */
 function dropWarnings(said: Signal<readonly Announced[]>, number: string | undefined): void {
   const kept = said.peek().filter(({ kind, lot }) => kind === 'note' || lot !== number)
   if (kept.length < said.peek().length) said.value = kept
