@@ -198,6 +198,9 @@ try {
   const tokens = new Map<string, string>()
   for (const id of [seller, clerk]) tokens.set(id, await issueToken(id, 'seller'))
   for (const id of bidders) tokens.set(id, await issueToken(id, 'bidder'))
+  // The player's seller enters consignors and records money, which only a trusted seller may do.
+  if (isAtLeast(release.version, '0.13.0'))
+    await must('/marketplace/sellers', { subject: seller, name: 'Sam', vouched: true })
   const player = new Player(async (person, path, body, method) => {
     const response = await ask(path, body, tokens.get(person), method)
     return { ...response, text: JSON.stringify(response.body) }

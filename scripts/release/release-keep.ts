@@ -112,6 +112,7 @@ async function keep(version: string): Promise<number> {
     'scripts/release/keep-orders.ts',
     'scripts/release/keep-waits.ts',
     'scripts/release/keep-setups.ts',
+    'scripts/release/keep-trade.ts',
   ]) {
     const args = ['--import', 'tsx', script, version]
     if (spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit' }).status !== 0) return 1

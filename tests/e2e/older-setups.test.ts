@@ -6,7 +6,7 @@ import { askHouse } from '../support/kept-orders.ts'
 import { colleagueGuestAddress, erasedName, type KeptSetups, stoppedAddress } from '../support/kept-setups.ts'
 import { comparable, exchange, setClockAfter } from '../support/kept-start.ts'
 import { startMailServer } from '../support/mail-server.ts'
-import { hasPart, keptReleases, readPart, unpackFiles } from '../support/releases.ts'
+import { hasPart, isAtLeast, keptReleases, readPart, unpackFiles } from '../support/releases.ts'
 import type { Json } from '../support/stripe/account.ts'
 
 const versions = keptReleases()
@@ -29,7 +29,7 @@ describe.each(versions)('the house with a past of %s', (version) => {
     return { ask, house, mail }
   }
 
-  test('COMPAT1: it opens whole, and a written bid that was placed in advance still leads', async () => {
+  test('COMPAT1: it opens whole, and a written bid that was left in advance leads after the call', async () => {
     const { ask, house } = await open()
     for (const [request, answer] of kept.exchanges)
       expect(await exchange(house.url, request), request.path).toMatchObject(comparable(answer, false))
@@ -47,10 +47,12 @@ describe.each(versions)('the house with a past of %s', (version) => {
     expect(commissions).toEqual([10_000, 20_000])
 
     const lotPath = `/auctions/${kept.written.auctionId}`
-    const { bidCount, highBidder, price } = await ask(lotPath)
+    const leading = { bidCount: 2, highBidder: 'paddle-2', price: 16_000 }
+    // From 0.13.0 on, a written bid waits in the book until the call.
+    expect(await ask(lotPath)).toMatchObject(isAtLeast(version, '0.13.0') ? { bidCount: 1 } : leading)
     await ask('/house', { features: 'all' })
     await ask(`${lotPath}/open`, {})
-    expect(await ask(lotPath)).toMatchObject({ status: 'open', bidCount, highBidder, price })
+    expect(await ask(lotPath)).toMatchObject({ status: 'open', ...leading })
   })
 
   test('CONSIGN3, CONSIGN9: a consignor whose terms changed in mid-sale keeps each rate, and her lots', async () => {

@@ -72,6 +72,7 @@ describe('kept releases', () => {
     ['0.11.0-dev', '0.10.0'],
     ['0.12.0-dev', '0.11.0'],
     ['0.13.0-dev', '0.12.0'],
+    ['0.14.0-dev', '0.13.0'],
   ])('COMPAT12: version %s is compared with release %s', (version, previous) => {
     expect(lastRelease(version).version).toBe(previous)
   })

@@ -11,7 +11,7 @@
 import type { KeptAnswers } from './kept-start.ts'
 
 export interface KeptSetups extends Pick<KeptAnswers, 'killedAtMs' | 'exchanges'> {
-  /** A live lot that has not been called. Its leader's written bid of 400.00 has beaten an online maximum of 150.00. */
+  /** A live lot that has not been called. It has a written bid of 400.00, and an online maximum of 150.00. */
   readonly written: { readonly auctionId: string; readonly bidderId: string }
   /** The person whose address the mail server refused. */
   readonly stoppedPersonId: string

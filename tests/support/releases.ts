@@ -59,6 +59,7 @@ type Part =
   | `orders-${'stopped' | 'answers'}`
   | `waits-${'killed' | 'answers'}`
   | `setups-${'killed' | 'answers'}`
+  | `trade-${'killed' | 'answers'}`
 
 const partFile = (version: string, part: Part): string => join(releasesFolder, version, `${part}.br`)
 
