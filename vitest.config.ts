@@ -43,7 +43,7 @@ export default defineConfig({
     // The default leaves one CPU idle, which is half of a two-core machine.
     maxWorkers: '100%',
     // Keeps transformed modules in node_modules/, so that the next step or run does not transform them again.
-    experimental: { fsModuleCache: true },
+    fsModuleCache: true,
     projects: [
       {
         test: {

@@ -26,7 +26,8 @@ const nameOf = (place: string, { name }: Entry): string =>
   name ?? place.slice(place.lastIndexOf('node_modules/') + 'node_modules/'.length)
 
 test('no new release of another package can break the lock file', () => {
-  expect(findMovingDependencies({ packages }, manifest.overrides)).toEqual([])
+  const { overrides } = JSON.parse(read('package.json'))
+  expect(findMovingDependencies({ packages }, overrides)).toEqual([])
 })
 
 test('tags, git and URL dependencies are refused unless an override gives them a version', () => {

@@ -8,7 +8,7 @@ import type { Verdict } from './verdicts.ts'
 
 export async function readPdf(bytes: Uint8Array): Promise<string> {
   const document = await getDocumentProxy(new Uint8Array(bytes), { verbosity: 0 })
-  const { text } = await extractText(document).finally(() => document.destroy())
+  const { text } = await extractText(document).finally(() => document.loadingTask.destroy())
   return text.join('\n')
 }
 
