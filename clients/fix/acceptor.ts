@@ -130,7 +130,7 @@ export class Acceptor {
         })
       }
     }
-    socket.on('data', (bytes) => {
+    socket.on('data', (bytes: Buffer) => {
       try {
         for (const read of reader.push(bytes)) take(read)
       } catch (error) {

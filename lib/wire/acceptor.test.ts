@@ -91,7 +91,7 @@ async function dial({ acceptor, opened }: Scene, tcp: TcpOptions, hello: Hello):
 function stranger({ acceptor }: Scene, bytes: readonly Uint8Array[] = []) {
   const socket = netConnect({ host: '127.0.0.1', port: acceptor.address.port })
   const heard: Buffer[] = []
-  socket.on('data', (chunk) => heard.push(chunk))
+  socket.on('data', (chunk: Buffer) => heard.push(chunk))
   socket.on('error', () => undefined)
   for (const part of bytes) socket.write(part)
   closes.push(() => socket.destroy())

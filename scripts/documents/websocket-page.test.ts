@@ -62,7 +62,7 @@ test('the recorded exchange replays, frame for frame', async () => {
     if (step === 'ada connects') session = connect()
     else if (step.startsWith('ada →')) session?.socket.send(frame)
     else if (step.startsWith('ada ←'))
-      expect(readFrame(String((await session?.frames.next())?.value[0]))).toEqual(readFrame(frame))
+      expect(readFrame(String((await session?.frames.next())?.value?.[0]))).toEqual(readFrame(frame))
     else if (step === 'ada loses the connection') {
       await until('her second bid has counted', async () => (await countBids()) === 2)
       session?.socket.terminate()

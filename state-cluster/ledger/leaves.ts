@@ -7,7 +7,7 @@
  *
  * Source: RFC 8785; protocol/ledger/entry.ts; docs/internals/spec.md LEDGER3.
  */
-import { type Cipher, createCipheriv, hash } from 'node:crypto'
+import { type Cipheriv, createCipheriv, hash } from 'node:crypto'
 import { LRUCache } from 'lru-cache'
 import { type BidPlaced, type Leaf, type StreamEvent, splitSecrets } from '../machine/index.ts'
 
@@ -20,7 +20,7 @@ const saltsLength = 64
 const saltLength = 21
 
 /** By seed. Creating a cipher costs more than all the rest of a leaf, and a proof needs the salts of only one position. */
-const ciphers = new LRUCache<string, Cipher>({
+const ciphers = new LRUCache<string, Cipheriv>({
   max: 256,
   memoMethod: (seed) => createCipheriv('aes-256-ecb', hash('sha256', `salts ${seed}`, 'buffer'), null),
 })

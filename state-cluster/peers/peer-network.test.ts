@@ -267,7 +267,7 @@ describe('peers over TCP', () => {
     const server = createServer((socket) => {
       socket.on('error', () => undefined)
       socket.write(Buffer.concat(plainHandshake('acceptor', helloOf('node', 2))))
-      socket.on('data', (chunk) => {
+      socket.on('data', (chunk: Buffer) => {
         decoder.push(chunk)
         let count = 0
         for (let frame = decoder.next(); frame !== undefined; frame = decoder.next())

@@ -174,7 +174,7 @@ describe.skipIf(!hasOpenssl)('mutual TLS between processes (left out where opens
     const heard: Buffer[] = []
     await new Promise<void>((resolve) => {
       const socket = connect({ host: '127.0.0.1', port, ca })
-      socket.on('data', (bytes) => heard.push(bytes))
+      socket.on('data', (bytes: Buffer) => heard.push(bytes))
       socket.on('error', () => undefined)
       socket.on('close', () => resolve())
     })

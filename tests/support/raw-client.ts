@@ -55,7 +55,7 @@ export class RawClient {
 
   private constructor(socket: Socket) {
     this.socket = socket
-    socket.on('data', (chunk) => this.#chunks.push(chunk))
+    socket.on('data', (chunk: Buffer) => this.#chunks.push(chunk))
     socket.on('end', () => {
       this.#hasEnded = true
     })

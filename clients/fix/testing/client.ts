@@ -38,7 +38,7 @@ export class FixClient {
     this.next = next
     this.socket = socket
     const reader = new FixReader()
-    this.socket.on('data', (bytes) => {
+    this.socket.on('data', (bytes: Buffer) => {
       for (const read of reader.push(bytes))
         if (read instanceof FixMessage) this.got.push(read)
         else this.faults.push(read)

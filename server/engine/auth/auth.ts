@@ -630,7 +630,7 @@ export function hasRole(identity: Identity | undefined, role: Role): boolean {
 function imported(secret: Uint8Array): Promise<webcrypto.CryptoKey> {
   if (secret.length < 32) throw new RangeError('the token secret must have at least 32 bytes')
   const algorithm = { name: 'HMAC', hash: 'SHA-256' }
-  return webcrypto.subtle.importKey('raw', secret, algorithm, false, ['sign', 'verify'])
+  return webcrypto.subtle.importKey('raw', new Uint8Array(secret), algorithm, false, ['sign', 'verify'])
 }
 
 function refused(message: string): TokenCheck {
