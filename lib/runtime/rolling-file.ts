@@ -12,7 +12,7 @@ import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { createGunzip } from 'node:zlib'
-import { createStream, type RotatingFileStream } from 'rotating-file-stream'
+import { createStream, type GeneratorArguments, type RotatingFileStream } from 'rotating-file-stream'
 import type { CancelTimer, Clock } from './clock.ts'
 import { dropLines, type LineFilter } from './drop-lines.ts'
 
@@ -29,8 +29,10 @@ const closeMsMax = 1_000
 
 const newest = 'lines.jsonl'
 /** Names rotated files so that they sort by rotation time. */
-const nameOf = (time: number | Date | null, index = 1): string =>
-  time === null ? newest : `lines-${Number(time)}-${String(index).padStart(3, '0')}.jsonl.gz`
+function nameOf(rotation: GeneratorArguments | null): string {
+  if (rotation === null) return newest
+  return `lines-${rotation.time.getTime()}-${String(rotation.index).padStart(3, '0')}.jsonl.gz`
+}
 
 export interface RollingFileOptions {
   /** Created if it does not exist. It must contain nothing else. */
@@ -131,7 +133,7 @@ export class RollingFile {
     const { bytesMax, clock, folder, onFault } = this.#options
     if (this.#stream !== undefined || clock.monotonicMs() < this.#retryAtMs) return this.#stream
     const size = Math.ceil(bytesMax * newestPart)
-    const stream = createStream(nameOf as (time: number | Date, index?: number) => string, {
+    const stream = createStream(nameOf, {
       path: folder,
       size: `${size}B`,
       maxSize: `${bytesMax - size}B`,
