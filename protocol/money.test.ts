@@ -1,5 +1,5 @@
 /** Increment tables, amounts and ids at their edges. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { isId } from './ids.ts'
 import {
@@ -86,12 +86,12 @@ describe('MONEY2 increments', () => {
     for (const [price, step] of expected) expect([price, incrementAt(table, price)]).toEqual([price, step])
   })
 
-  it('agrees with a scan over any table', () => {
+  it('agrees with a scan over any table', async () => {
     const bands = fc.uniqueArray(fc.integer({ min: 1, max: 10_000 }), { maxLength: 20 }).map((list) => {
       const starts = [0, ...list.sort((a, b) => a - b)]
       return starts.map((from, at) => ({ from, step: at + 1 }))
     })
-    fc.assert(
+    await fc.assert(
       fc.property(bands, fc.integer({ min: 0, max: 11_000 }), (table, price) => {
         expect(incrementTableFault(table)).toBeUndefined()
         expect(incrementAt(table, price)).toBe(table.filter((band) => band.from <= price).at(-1)?.step)
@@ -115,8 +115,8 @@ describe('MONEY2 increments', () => {
     ])
   })
 
-  it('MONEY6: by basis points a step is that part of the price, rounded down, and its least step at least', () => {
-    fc.assert(
+  it('MONEY6: by basis points a step is that part of the price, rounded down, and its least step at least', async () => {
+    await fc.assert(
       fc.property(tables, amounts, (table, price) => {
         const band = table.findLast(({ from }) => from <= price) as IncrementTable[number]
         const { step, stepBasisPoints: points } = band
@@ -152,8 +152,8 @@ describe('MONEY2 increments', () => {
     }
   })
 
-  it('MONEY7: with any table the next rung is one, is above, and nothing lies between', () => {
-    fc.assert(
+  it('MONEY7: with any table the next rung is one, is above, and nothing lies between', async () => {
+    await fc.assert(
       fc.property(tables, amounts, (table, amount) => {
         const lower = rungAtOrBelow(table, amount)
         const next = nextRung(table, amount)

@@ -1,5 +1,5 @@
 /** Tests the parsing and formatting of amounts. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { amountMax } from '../../protocol/money.ts'
 import { amountFault, amountText, formatAmount, parseAmount } from './amounts.ts'
@@ -66,8 +66,8 @@ describe('CLIENT15 parseAmount', () => {
     expect(parseAmount('1.5', 'JPY')).toEqual({ ok: false })
   })
 
-  it('reads back whatever was written, for every amount and currency', () => {
-    fc.assert(
+  it('reads back whatever was written, for every amount and currency', async () => {
+    await fc.assert(
       fc.property(fc.maxSafeNat(), fc.constantFrom('EUR', 'JPY', 'KWD', 'UYW'), (amount, currency) => {
         expect(parseAmount(amountText(amount, currency), currency)).toEqual({ ok: true, amount })
       }),
@@ -93,8 +93,8 @@ describe('MONEY3 an amount that can be read in two ways', () => {
     expect(parseAmount(text, currency)).toEqual({ ok: false, readings: [large, small] })
   })
 
-  it('is never read a thousand times too large or too small, in any currency', () => {
-    fc.assert(
+  it('is never read a thousand times too large or too small, in any currency', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 999_999 }),
         fc.constantFrom('EUR', 'JPY', 'KWD', 'UYW'),

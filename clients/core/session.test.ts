@@ -1,5 +1,5 @@
 /** Tests every way of losing a connection, with in-memory sockets and a manual clock. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
 import { ManualClock } from '../../lib/runtime/clock.ts'
 import { epochsPerTimeline, type RequestId } from '../../protocol/ids.ts'
@@ -854,7 +854,7 @@ describe('watching', () => {
     ])
   })
 
-  it('CLIENT12 under any sequence of losses, gaps and repeats, each event is seen once and in order', () => {
+  it('CLIENT12 under any sequence of losses, gaps and repeats, each event is seen once and in order', async () => {
     const step = fc.oneof(
       { weight: 6, arbitrary: fc.constant('bid' as const) },
       { weight: 2, arbitrary: fc.constant('skip' as const) },
@@ -863,7 +863,7 @@ describe('watching', () => {
       { weight: 1, arbitrary: fc.constant('resync' as const) },
       { weight: 4, arbitrary: fc.constant('answer' as const) },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 120 }), (steps) => {
         const { clock, transport, session } = open()
         const seen: WatchEvent[] = []

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { encodeMessage, FixMessage, FixReader, type Read, readTimestamp, timestamp } from './message.ts'
 import { averageText, priceText, readPrice } from './prices.ts'
@@ -23,7 +23,7 @@ describe('messages of FIX', () => {
     expect(heartbeat(7).toString('latin1').replaceAll(soh, '|')).toBe('8=FIX.4.4|9=10|35=0|34=7|10=171|')
   })
 
-  test('FIX6 come out whole, however the bytes are cut and whatever is between them', () => {
+  test('FIX6 come out whole, however the bytes are cut and whatever is between them', async () => {
     const garbage = fc.oneof(
       fc.uint8Array({ maxLength: 40 }),
       fc
@@ -33,7 +33,7 @@ describe('messages of FIX', () => {
       fc.nat(30).map((length) => heartbeat(9).subarray(0, length)),
       fc.nat(30).map((at) => Buffer.from(heartbeat(9)).fill(0x23, at, at + 1)),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(garbage, { maxLength: 8 }),
         fc.array(fc.integer({ min: 1, max: 50 })),

@@ -1,7 +1,7 @@
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, describe, expect, test } from 'vitest'
 import { type Block, Numbers } from './numbers.ts'
 import { RequestLog } from './request-log.ts'
@@ -12,9 +12,9 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }))
 const beginning = { number: 1, cursor: '0-0', seq: 0, orders: [] }
 
 describe('what a session keeps', () => {
-  test('FIX4 events have the same numbers again, from any place, in another process', () => {
+  test('FIX4 events have the same numbers again, from any place, in another process', async () => {
     let files = 0
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom('event', 'own', 'checkpoint'), { maxLength: 60 }), (acts) => {
         const path = join(folder, `${++files}.log`)
         const store = new SessionStore(path)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { KeyedBuckets, TokenBucket } from './token-bucket.ts'
 
@@ -22,8 +22,8 @@ describe('rates', () => {
     expect(bucket.take(300)).toBe(0)
   })
 
-  test('RATE1 over any stretch no more than the burst and the rate passes, and waiting for the returned time succeeds', () => {
-    fc.assert(
+  test('RATE1 over any stretch no more than the burst and the rate passes, and waiting for the returned time succeeds', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 1000 }),
         fc.integer({ min: 1, max: 100 }),

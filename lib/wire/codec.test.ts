@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   added,
@@ -58,15 +58,15 @@ const wholes = fc
   .map((value) => value as Parameters<typeof whole.encode>[0])
 
 describe('codecs', () => {
-  it('PEER7: a record comes back equal, through bytes too, and absent fields stay absent', () => {
-    fc.assert(
+  it('PEER7: a record comes back equal, through bytes too, and absent fields stay absent', async () => {
+    await fc.assert(
       fc.property(wholes, (value) => {
         expect(whole.decode(travel(whole.encode(value)))).toEqual(value)
       }),
     )
   })
 
-  it('PEER7: any other input is a CodecError that names the field, never half a value', () => {
+  it('PEER7: any other input is a CodecError that names the field, never half a value', async () => {
     const good = whole.encode({
       name: 'a',
       isOpen: true,
@@ -76,7 +76,7 @@ describe('codecs', () => {
       data: new Uint8Array(),
     })
     expect(good).toHaveLength(7)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.anything(), fc.nat(6), (value, at) => {
         try {
           const tuple = good.map((field, index) => (index === at ? value : field))

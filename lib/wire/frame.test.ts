@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { TransportError } from './errors.ts'
 import { FrameDecoder, frameBytesMax, frameHeaderBytes, frameParts } from './frame.ts'
@@ -35,8 +35,8 @@ const frame = fc.record({
 })
 
 describe('frames', () => {
-  it('PEER6: frames come back as they went, however the stream is cut into chunks', () => {
-    fc.assert(
+  it('PEER6: frames come back as they went, however the stream is cut into chunks', async () => {
+    await fc.assert(
       fc.property(
         fc.array(frame, { maxLength: 12 }),
         fc.array(fc.integer({ min: 1, max: 300 })),

@@ -1,5 +1,5 @@
 /** Notification messages: ids that repeat and never clash, and times as RFC 3339. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { GroupId, SubjectId } from '../ids.ts'
 import { timestampMsMax } from '../limits.ts'
@@ -85,10 +85,10 @@ describe('WIRE32 the schema of a notification', () => {
 })
 
 describe('rfc3339', () => {
-  it('agrees with Date over the whole range', () => {
+  it('agrees with Date over the whole range', async () => {
     const edges = [0, 951_782_399_999, 951_782_400_000, 4_107_542_399_999, 4_107_542_400_000, timestampMsMax]
     for (const atMs of edges) expect(rfc3339(atMs)).toBe(new Date(atMs).toISOString())
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: timestampMsMax }), (atMs) => {
         expect(rfc3339(atMs)).toBe(new Date(atMs).toISOString())
       }),

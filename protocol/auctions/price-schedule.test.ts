@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { amountMax } from '../money.ts'
 import { continued, nextFallAfter, type PriceSchedule, priceAt } from './price-schedule.ts'
@@ -22,7 +22,7 @@ describe('a price that falls by the clock', () => {
     expect(continued(schedule, { fromMs: 12_500, toMs: 60_000, leastMs: 5_000 }).nextAt).toBe(65_000)
   })
 
-  it('DUTCH2: equals the price that is counted step by step, also at the top of the range', () => {
+  it('DUTCH2: equals the price that is counted step by step, also at the top of the range', async () => {
     const one = fc.record({
       price: fc.oneof(fc.nat(5_000), fc.integer({ min: amountMax - 5_000, max: amountMax })),
       nextAt: fc.nat(5_000),
@@ -30,7 +30,7 @@ describe('a price that falls by the clock', () => {
       stepMs: fc.integer({ min: 1, max: 900 }),
       short: fc.nat(4_000),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(one, fc.nat(20_000), ({ short, ...rest }, atMs) => {
         const drawn = { ...rest, floor: Math.max(0, rest.price - short) }
         let { price, nextAt } = drawn

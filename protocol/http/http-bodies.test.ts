@@ -1,5 +1,5 @@
 /** Request bodies: aliases, normal forms, and what is refused with which words. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { durationMsMax, itemLengthMax, tagsPerAuctionMax } from '../limits.ts'
 import { type HttpBodyName, httpBodies, readHttpBody } from './http-bodies.ts'
@@ -233,7 +233,7 @@ describe('WIRE22 bodies that are refused', () => {
     expect(readHttpBody('createAuction', `{"item":${'['.repeat(9000)}`)).toMatchObject({ code: 'too_deep' })
   })
 
-  it('WIRE9 never throws and always has a problem to answer with', () => {
+  it('WIRE9 never throws and always has a problem to answer with', async () => {
     const names = Object.keys(httpBodies) as HttpBodyName[]
     const field = fc.constantFrom(
       'title',
@@ -256,7 +256,7 @@ describe('WIRE22 bodies that are refused', () => {
       fc.dictionary(field, fc.jsonValue()).map((value) => JSON.stringify(value)),
       fc.string(),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...names), body, (name, text) => {
         const result = readHttpBody(name, text)
         expect(result.ok || Object.hasOwn(problems, result.code)).toBe(true)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { amountMax } from '../money.ts'
 import { billOf, type Charges, chargesFault, formatPercent, noCharges, parsePercent } from './charges.ts'
@@ -38,10 +38,10 @@ describe('charges', () => {
     expect(billOf({ ...odd, taxOn: 'both', taxBasisPoints: 1_000 }, 20)).toMatchObject({ premium: 5, tax: 3 })
   })
 
-  it('CHARGE2: what is no amount any more has no bill, and below that a higher price never costs less', () => {
+  it('CHARGE2: what is no amount any more has no bill, and below that a higher price never costs less', async () => {
     expect(billOf(usual, amountMax)).toBeUndefined()
     expect(billOf(noCharges, amountMax)?.total).toBe(amountMax)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(10 ** 9), fc.nat(10 ** 6), (price, more) => {
         const one = billOf(usual, price)
         const other = billOf(usual, price + more)
@@ -50,7 +50,7 @@ describe('charges', () => {
     )
   })
 
-  it('CHARGE3: a tax rate may have four decimals of a percent, and the tax is exact', () => {
+  it('CHARGE3: a tax rate may have four decimals of a percent, and the tax is exact', async () => {
     const taxOn = (hammer: number, taxBasisPoints: number) =>
       billOf({ ...noCharges, taxBasisPoints }, hammer)?.tax
     expect([887.5, 662.5, 997.5].map((rate) => taxOn(100_000, rate))).toEqual([8_875, 6_625, 9_975])
@@ -58,7 +58,7 @@ describe('charges', () => {
     expect(taxOn(8_000_000_000_000_001, 887.55)).toBe(710_040_000_000_000)
     for (const taxBasisPoints of [887.555, 10_000.01, Number.NaN])
       expect(chargesFault({ ...usual, taxBasisPoints })).toContain('taxBasisPoints')
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(1_000_000), (millionths) => {
         const taxBasisPoints = millionths / 100
         expect(chargesFault({ ...usual, taxBasisPoints })).toBeUndefined()

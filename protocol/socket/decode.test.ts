@@ -1,5 +1,5 @@
 /** What the decoders refuse, with which code and words, and that no bytes whatever make them throw. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { depthMax, frameBytesMax } from '../limits.ts'
 import type { FrameRead } from './client-frames.ts'
@@ -201,8 +201,8 @@ describe('WIRE9 fuzz', () => {
   const isDecent = (read: FrameRead): boolean =>
     read.ok || read.code === 'amount_invalid' || Object.hasOwn(frameErrors, read.code)
 
-  it('arbitrary bytes never throw', () => {
-    fc.assert(
+  it('arbitrary bytes never throw', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (payload) => {
         expect(isDecent(decodeClientBinary(payload))).toBe(true)
       }),
@@ -210,9 +210,9 @@ describe('WIRE9 fuzz', () => {
     )
   })
 
-  it('bytes after a container header never throw', () => {
+  it('bytes after a container header never throw', async () => {
     const head = fc.constantFrom(0x8f, 0x9f, 0xdc, 0xdd, 0xde, 0xdf, 0xd9, 0xda, 0xdb, 0xc7, 0xc9, 0xcf, 0xd3)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(head, { maxLength: 40 }), fc.uint8Array({ maxLength: 60 }), (heads, tail) => {
         expect(isDecent(decodeClientBinary(bytes(...heads, ...tail)))).toBe(true)
       }),
@@ -220,8 +220,8 @@ describe('WIRE9 fuzz', () => {
     )
   })
 
-  it('arbitrary text never throws', () => {
-    fc.assert(
+  it('arbitrary text never throws', async () => {
+    await fc.assert(
       fc.property(fc.oneof(fc.string({ unit: 'binary' }), fc.json()), (text) => {
         expect(isDecent(decodeClientText(text))).toBe(true)
       }),
@@ -229,14 +229,14 @@ describe('WIRE9 fuzz', () => {
     )
   })
 
-  it('frames with any fields are judged the same in both subprotocols', () => {
+  it('frames with any fields are judged the same in both subprotocols', async () => {
     const value = fc.jsonValue({ maxDepth: 3 })
     const fields = fc.dictionary(
       fc.constantFrom('auctionId', 'amount', 'kind', 'requestId', 'since', 't0'),
       value,
     )
     const type = fc.constantFrom('subscribe', 'unsubscribe', 'place_bid', 'buy_now', 'sync_time')
-    fc.assert(
+    await fc.assert(
       fc.property(type, value, fields, (name, id, rest) => {
         // Lone surrogates are the one thing that JSON can say and UTF-8 cannot.
         const clean = JSON.parse(JSON.stringify({ ...rest, type: name, id }).replace(/\\ud[89a-f]../g, '?'))

@@ -1,5 +1,5 @@
 /** Our msgpack reader against msgpackr, and the options with which msgpackr writes our frames. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Packr, Unpackr } from 'msgpackr'
 import { describe, expect, it } from 'vitest'
 import { readMsgpack, writeMsgpack } from './msgpack.ts'
@@ -16,8 +16,8 @@ const value = fc.jsonValue({ stringUnit: 'grapheme', maxDepth: 6 }).map((json) =
 const integer = fc.oneof(fc.maxSafeInteger(), fc.integer({ min: -70_000, max: 70_000 }))
 
 describe('writeMsgpack', () => {
-  it('WIRE2 is read by msgpackr as the same value', () => {
-    fc.assert(
+  it('WIRE2 is read by msgpackr as the same value', async () => {
+    await fc.assert(
       fc.property(
         fc.oneof(
           value,
@@ -80,8 +80,8 @@ describe('writeMsgpack', () => {
 })
 
 describe('readMsgpack', () => {
-  it('WIRE2 reads what msgpackr writes', () => {
-    fc.assert(
+  it('WIRE2 reads what msgpackr writes', async () => {
+    await fc.assert(
       fc.property(fc.oneof(value, integer), (written) => {
         expect(readMsgpack(packr.pack(written))).toEqual({ ok: true, value: written })
       }),
@@ -91,9 +91,9 @@ describe('readMsgpack', () => {
 })
 
 describe('UTF-8', () => {
-  it('WIRE3 agrees with the platform on every text and on every byte string', () => {
+  it('WIRE3 agrees with the platform on every text and on every byte string', async () => {
     const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(text, fc.string({ unit: 'binary' })), (written) => {
         const bytes = new Uint8Array(utf8Length(written))
         expect(writeUtf8(written, bytes, 0)).toBe(bytes.length)
@@ -102,7 +102,7 @@ describe('UTF-8', () => {
       }),
       { numRuns: 2000 },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.constantFrom(0x41, 0x80, 0xbf, 0xc2, 0xe0, 0xed, 0xef, 0xf0, 0xf4, 0xa0, 0x90)),
         (list) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Codec, ValueOf } from '../../lib/wire/codec.ts'
 import { TransportError } from '../../lib/wire/errors.ts'
@@ -174,8 +174,8 @@ const batch: FeedBatch = {
 }
 
 describe('the link on the wire', () => {
-  it('LINK2: views, buyers, outbox entries, standings and status come back equal', () => {
-    fc.assert(
+  it('LINK2: views, buyers, outbox entries, standings and status come back equal', async () => {
+    await fc.assert(
       fc.property(view, page, standing, buyer, outboxEntry, status, (a, b, c, d, e, f) => {
         for (const [read, answer] of [
           [reads.auction, a],
@@ -540,7 +540,7 @@ describe('the link on the wire', () => {
     expect(answerOf(encodeDone(1, statusAnswer, known), statusAnswer)).toEqual(known)
   })
 
-  it('LINK2: damaged frames give a typed error or a whole value, never anything else', () => {
+  it('LINK2: damaged frames give a typed error or a whole value, never anything else', async () => {
     const frames: [Uint8Array, (body: Uint8Array) => unknown][] = [
       [
         encodeRequest({
@@ -587,7 +587,7 @@ describe('the link on the wire', () => {
       byte: fc.nat(255),
       cut: fc.nat(),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(damage, ({ which, at, byte, cut }) => {
         const [good, decode] = frames[which] as (typeof frames)[number]
         const bytes = Buffer.from(good)

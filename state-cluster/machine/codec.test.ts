@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Packr, Unpackr } from 'msgpackr'
 import { describe, expect, it } from 'vitest'
 import { CodecError } from '../../lib/wire/codec.ts'
@@ -265,29 +265,33 @@ describe('entries', () => {
       expect(decodeCommand(throughBytes(encodeCommand(command)))).toEqual(command)
   })
 
-  it('ENTRY1: a damaged entry is refused as corrupt or decodes to another valid one, never in part', () => {
+  it('ENTRY1: a damaged entry is refused as corrupt or decodes to another valid one, never in part', async () => {
     const list = entries()
-    fc.assert(
-      fc.property(fc.nat(list.length - 1), fc.infiniteStream(fc.nat()), (at, numbers) => {
-        const random = () => numbers.next().value
-        const tuple = damaged(encodeEntry(list[at] as (typeof list)[number]), random)
-        try {
-          const entry = decodeEntry(tuple)
-          expect(decodeEntry(encodeEntry(entry))).toEqual(entry)
-        } catch (error) {
-          expect(error).toBeInstanceOf(CodecError)
-          expect(error).toMatchObject({
-            code: expect.stringMatching(/^(corrupt|newer)_data$/),
-            retryable: false,
-          })
-        }
-      }),
+    await fc.assert(
+      fc.property(
+        fc.nat(list.length - 1),
+        fc.iterator(fc.nat(), { minLength: Number.POSITIVE_INFINITY }),
+        (at, numbers) => {
+          const random = () => numbers.next().value as number
+          const tuple = damaged(encodeEntry(list[at] as (typeof list)[number]), random)
+          try {
+            const entry = decodeEntry(tuple)
+            expect(decodeEntry(encodeEntry(entry))).toEqual(entry)
+          } catch (error) {
+            expect(error).toBeInstanceOf(CodecError)
+            expect(error).toMatchObject({
+              code: expect.stringMatching(/^(corrupt|newer)_data$/),
+              retryable: false,
+            })
+          }
+        },
+      ),
       { numRuns: 2_000 },
     )
   })
 
-  it('ENTRY1: any data from a disk is corrupt or decodes to a valid entry', () => {
-    fc.assert(
+  it('ENTRY1: any data from a disk is corrupt or decodes to a valid entry', async () => {
+    await fc.assert(
       fc.property(fc.anything(), (value) => {
         for (const decode of [
           decodeEntry,
@@ -713,22 +717,26 @@ describe('rows', () => {
     }
   })
 
-  it('HASH4: a damaged row is corrupt or reads as another valid one', () => {
+  it('HASH4: a damaged row is corrupt or reads as another valid one', async () => {
     const state = emptyState()
     for (const entry of entries(100)) apply(state, entry)
     const all = [...rows(state)]
-    fc.assert(
-      fc.property(fc.nat(all.length - 1), fc.infiniteStream(fc.nat()), (at, numbers) => {
-        const random = () => numbers.next().value
-        const broken = all.map((row, index) =>
-          index === at ? { ...row, value: damaged(row.value, random) as typeof row.value } : row,
-        )
-        try {
-          restored(broken)
-        } catch (error) {
-          expect(error).toBeInstanceOf(CodecError)
-        }
-      }),
+    await fc.assert(
+      fc.property(
+        fc.nat(all.length - 1),
+        fc.iterator(fc.nat(), { minLength: Number.POSITIVE_INFINITY }),
+        (at, numbers) => {
+          const random = () => numbers.next().value as number
+          const broken = all.map((row, index) =>
+            index === at ? { ...row, value: damaged(row.value, random) as typeof row.value } : row,
+          )
+          try {
+            restored(broken)
+          } catch (error) {
+            expect(error).toBeInstanceOf(CodecError)
+          }
+        },
+      ),
       { numRuns: 500 },
     )
   })

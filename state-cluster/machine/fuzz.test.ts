@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Random } from '../../lib/runtime/random.ts'
 import type { AuctionId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
@@ -130,8 +130,8 @@ function shuffled<T>(list: readonly T[], seed: number): T[] {
 }
 
 describe('random streams of commands', () => {
-  it('ENTRY3, CLOSE2, BID10: nothing throws and no rule of the state or of the events breaks', () => {
-    fc.assert(
+  it('ENTRY3, CLOSE2, BID10: nothing throws and no rule of the state or of the events breaks', async () => {
+    await fc.assert(
       fc.property(seeds, fc.constantFrom(limits, low), (seed, bounds) => {
         const stream = new Stream(seed)
         const group = new TestGroup(bounds)
@@ -151,8 +151,8 @@ describe('random streams of commands', () => {
     )
   })
 
-  it('HASH1, HASH2: replay and restore, at any point, in any order of rows, give an equal state and equal answers', () => {
-    fc.assert(
+  it('HASH1, HASH2: replay and restore, at any point, in any order of rows, give an equal state and equal answers', async () => {
+    await fc.assert(
       fc.property(seeds, fc.nat(120), fc.constantFrom(limits, low), (seed, at, bounds) => {
         const stream = new Stream(seed)
         const entries = Array.from({ length: 150 }, () => stream.next())
@@ -172,8 +172,8 @@ describe('random streams of commands', () => {
     )
   })
 
-  it('HASH3: changed rows, applied to the stored ones, give the rows of the state', () => {
-    fc.assert(
+  it('HASH3: changed rows, applied to the stored ones, give the rows of the state', async () => {
+    await fc.assert(
       fc.property(
         seeds,
         fc.constantFrom(limits, low),

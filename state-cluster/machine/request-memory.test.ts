@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { AuctionId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
 import type { Command, Reply } from './core/domain.ts'
@@ -265,7 +265,7 @@ describe('request ids', () => {
     expect(stateHash(one.state)).toBe(stateHash(one.restart().state))
   })
 
-  it('REQUEST6: an accepted bid that is repeated after its id was dropped is refused and changes nothing', () => {
+  it('REQUEST6: an accepted bid that is repeated after its id was dropped is refused and changes nothing', async () => {
     const bid = fc.record({
       bidder: fc.constantFrom('ann', 'bob', 'eve'),
       amount: fc.oneof(fc.nat({ max: 400 }), fc.constantFrom(100, 150, 2_000, Number.MAX_SAFE_INTEGER)),
@@ -273,7 +273,7 @@ describe('request ids', () => {
     })
     const reserve = fc.constantFrom(undefined, 300)
     let repeated = 0
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(bid, { minLength: 1, maxLength: 25 }), reserve, (bids, least) => {
         const one = new Sale({ ...limits, requestsPerSubjectMax: 1 })
         one.enlist()

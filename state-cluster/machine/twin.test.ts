@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { amountMax, defaultIncrements, type IncrementTable } from '../../protocol/money.ts'
 import { standingOf } from './engine/auctions/views.ts'
@@ -86,8 +86,8 @@ function hammer(sale: Sale, twin: NaiveAuction): void {
 }
 
 describe('the naive twin', () => {
-  it('BID5, BID6, BID7, RESERVE1: after every bid, price, high bidder and asking bid are those computed from the list', () => {
-    fc.assert(
+  it('BID5, BID6, BID7, RESERVE1: after every bid, price, high bidder and asking bid are those computed from the list', async () => {
+    await fc.assert(
       fc.property(terms, fc.array(bid, { maxLength: 25 }), (change, bids) => {
         const { sale, twin } = pair(change)
         for (const one of bids) place(sale, twin, one)
@@ -97,8 +97,8 @@ describe('the naive twin', () => {
     )
   })
 
-  it('BID3, BID7, BID8, BID9: also for bids at and next to the amounts that decide', () => {
-    fc.assert(
+  it('BID3, BID7, BID8, BID9: also for bids at and next to the amounts that decide', async () => {
+    await fc.assert(
       fc.property(terms, fc.array(near, { maxLength: 25 }), (change, bids) => {
         const { sale, twin } = pair(change)
         for (const { bidder, by, to, kind } of bids) {
@@ -113,13 +113,13 @@ describe('the naive twin', () => {
     )
   })
 
-  it('BID3, BID10: also at the top of the range', () => {
+  it('BID3, BID10: also at the top of the range', async () => {
     const top = fc.record({
       bidder: fc.constantFrom(...bidders),
       amount: fc.integer({ min: amountMax - 400, max: amountMax }),
       kind: fc.constantFrom('max', 'exact'),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(top, { maxLength: 12 }), fc.nat(300), (bids, below) => {
         const { sale, twin } = pair({ openingBid: amountMax - below, increments: [{ from: 0, step: 60 }] })
         for (const one of bids) place(sale, twin, one as NaiveBid)

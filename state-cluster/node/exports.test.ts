@@ -1,5 +1,5 @@
 /** Export pages of a real store, with events on disk and in memory, against the list of bids that were placed. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import type { AuctionId, GroupId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
@@ -64,7 +64,7 @@ test('REPORT5 pages of any size give exactly the bids of the period, by auction'
   for (const bid of bids.slice(680)) await node.propose(groupId, bid)
   const ends = fc.oneof(fc.nat(680), fc.constant(86_400_000))
   await fc.assert(
-    fc.asyncProperty(fc.nat(680), ends, fc.integer({ min: 1, max: 300 }), async (from, to, limit) => {
+    fc.property(fc.nat(680), ends, fc.integer({ min: 1, max: 300 }), async (from, to, limit) => {
       const query = { groupId, table: 'bids', fromMs: startMs + from, toMs: startMs + to, limit } as const
       const requests: unknown[] = []
       let after: ExportCursor | undefined

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { InvariantError } from '../../lib/runtime/assert.ts'
 import { TransportError } from '../../lib/wire/errors.ts'
@@ -11,8 +11,8 @@ function travel(groupId: number, message: Message) {
 }
 
 describe('raft messages as bytes', () => {
-  it('PEER7: every message that may travel comes back equal, with its group', () => {
-    fc.assert(
+  it('PEER7: every message that may travel comes back equal, with its group', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 65_535 }), anyMessage, (groupId, message) => {
         expect(travel(groupId, message)).toEqual({ groupId, message })
       }),
@@ -61,9 +61,9 @@ describe('raft messages as bytes', () => {
     expect(() => encodeRaftMessage(group(0), withResponses)).toThrow(InvariantError)
   })
 
-  it('PEER7: damaged bytes give a typed error or a message, never anything else', () => {
+  it('PEER7: damaged bytes give a typed error or a message, never anything else', async () => {
     const damage = fc.record({ at: fc.nat(), byte: fc.integer({ min: 0, max: 255 }), cut: fc.nat() })
-    fc.assert(
+    await fc.assert(
       fc.property(anyMessage, damage, (message, { at, byte, cut }) => {
         const bytes = Buffer.concat(encodeRaftMessage(group(1), message))
         bytes[at % bytes.length] = byte

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { AssertionError } from './assert.ts'
 import { asV2, changesOf, decodeConfChange, encodeConfChange } from './confchange-codec.ts'
@@ -30,8 +30,8 @@ const v2 = fc.record<ConfChangeV2>({
 const plain = (change: AnyConfChange) => ({ ...change, context: [...change.context] })
 
 describe('the codec of configuration changes', () => {
-  it('gives back what it was given, and says which form it was', () => {
-    fc.assert(
+  it('gives back what it was given, and says which form it was', async () => {
+    await fc.assert(
       fc.property(fc.oneof(v1, v2), (change) => {
         const entry = encodeConfChange(change)
         expect(entry.type).toBe('changes' in change ? 'EntryConfChangeV2' : 'EntryConfChange')

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Changer, type Configuration, equivalentConfStates, leavesJoint, restore } from './confchange.ts'
 import { ConfChangeError } from './errors.ts'
@@ -45,8 +45,8 @@ function decisionsOverlap(a: JointConfig, b: JointConfig): boolean {
 }
 
 describe('Changer', () => {
-  it('keeps configurations consistent, overlapping and restorable, whatever is asked', () => {
-    fc.assert(
+  it('keeps configurations consistent, overlapping and restorable, whatever is asked', async () => {
+    await fc.assert(
       fc.property(fc.array(action, { maxLength: 12 }), (actions) => {
         const trk = trackerOf(newConfState([1]))
         for (const step of actions) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { AssertionError } from './assert.ts'
 import { EntryRing } from './entry-ring.ts'
@@ -14,9 +14,9 @@ const command = fc.oneof(
 )
 
 describe('EntryRing', () => {
-  it('behaves like a list of entries, below and above 32 bits', () => {
+  it('behaves like a list of entries, below and above 32 bits', async () => {
     const start = fc.constantFrom(1, 7, 2 ** 31 - 20, 2 ** 32 - 20, 2 ** 40)
-    fc.assert(
+    await fc.assert(
       fc.property(start, fc.array(command, { maxLength: 30 }), (first, commands) => {
         const ring = new EntryRing(first)
         let model: Entry[] = []

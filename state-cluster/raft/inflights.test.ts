@@ -1,17 +1,17 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { AssertionError } from './assert.ts'
 import { Inflights } from './inflights.ts'
 import { NO_LIMIT } from './types.ts'
 
 describe('Inflights', () => {
-  it('behaves like a list of messages', () => {
+  it('behaves like a list of messages', async () => {
     const command = fc.oneof(
       fc.record({ do: fc.constant('add' as const), bytes: fc.nat(50) }),
       fc.record({ do: fc.constant('free' as const), back: fc.nat(8) }),
       fc.record({ do: fc.constant('reset' as const) }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 9 }),
         fc.array(command, { maxLength: 60 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { AssertionError } from './assert.ts'
 import { NOT_APPENDED, RaftLog, UNKNOWN_TERM } from './log.ts'
@@ -73,8 +73,8 @@ describe('RaftLog.maybeAppend', () => {
 })
 
 describe('RaftLog.findConflictByTerm', () => {
-  it('finds the highest index that may agree', () => {
-    fc.assert(
+  it('finds the highest index that may agree', async () => {
+    await fc.assert(
       fc.property(terms, fc.nat(14), fc.integer({ min: 1, max: 8 }), (stored, index, term) => {
         const log = logOf(stored)
         const known = (at: number): number => (at > stored.length ? UNKNOWN_TERM : (stored[at - 1] ?? 0))
@@ -100,9 +100,9 @@ describe('RaftLog.findConflictByTerm', () => {
 })
 
 describe('RaftLog.slice', () => {
-  it('gives the same whatever is stable, and cuts at the size', () => {
+  it('gives the same whatever is stable, and cuts at the size', async () => {
     const bounds = fc.tuple(fc.nat(12), fc.nat(12), fc.nat(12), fc.oneof(fc.nat(120), fc.constant(NO_LIMIT)))
-    fc.assert(
+    await fc.assert(
       fc.property(terms, bounds, (all, [split, a, b, maxSize]) => {
         const log = logOf(all.slice(0, split), all.slice(split))
         const lo = Math.min(a, b, all.length) + 1

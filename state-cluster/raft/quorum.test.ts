@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { COMMITTED_ALL, JointConfig, MajorityConfig } from './quorum.ts'
 
@@ -32,16 +32,16 @@ describe('MajorityConfig', () => {
     expect(`${new MajorityConfig([3, 1])}`).toBe('(1 3)')
   })
 
-  it('commits what more than half have, up to twelve voters', () => {
-    fc.assert(
+  it('commits what more than half have, up to twelve voters', async () => {
+    await fc.assert(
       fc.property(ids, acks, (voters, acked) => {
         expect(new MajorityConfig(voters).committedIndex(indexer(acked))).toBe(naiveCommitted(voters, acked))
       }),
     )
   })
 
-  it('decides a vote as soon as it cannot change', () => {
-    fc.assert(
+  it('decides a vote as soon as it cannot change', async () => {
+    await fc.assert(
       fc.property(ids, fc.array(fc.tuple(fc.integer({ min: 1, max: 12 }), fc.boolean())), (voters, cast) => {
         const votes = new Map(cast)
         expect(new MajorityConfig(voters).voteResult(votes)).toBe(naiveVote(voters, votes))
@@ -51,8 +51,8 @@ describe('MajorityConfig', () => {
 })
 
 describe('JointConfig', () => {
-  it('commits what both halves have', () => {
-    fc.assert(
+  it('commits what both halves have', async () => {
+    await fc.assert(
       fc.property(ids, ids, acks, (incoming, outgoing, acked) => {
         const joint = new JointConfig(new MajorityConfig(incoming), new MajorityConfig(outgoing))
         const both = Math.min(naiveCommitted(incoming, acked), naiveCommitted(outgoing, acked))
@@ -61,8 +61,8 @@ describe('JointConfig', () => {
     )
   })
 
-  it('is won when both halves are won, lost when one is lost', () => {
-    fc.assert(
+  it('is won when both halves are won, lost when one is lost', async () => {
+    await fc.assert(
       fc.property(
         ids,
         ids,

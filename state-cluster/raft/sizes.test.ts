@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { entriesSize, entrySize, payloadsSize } from './sizes.ts'
 import type { Entry } from './types.ts'
@@ -24,12 +24,12 @@ describe('entrySize', () => {
     expect(entrySize(entry(300, 1, 200))).toBe(4 + 2 + 1 + 1 + 2 + 200)
   })
 
-  it('counts the bytes of every safe integer right', () => {
+  it('counts the bytes of every safe integer right', async () => {
     const edges = [...Array(53).keys()].flatMap((bit) => [2 ** bit - 1, 2 ** bit, 2 ** bit + 1])
     for (const value of [...edges, Number.MAX_SAFE_INTEGER]) {
       expect([value, entrySize(entry(0, value, 0))]).toEqual([value, 4 + 1 + naiveVarintSize(value)])
     }
-    fc.assert(
+    await fc.assert(
       fc.property(fc.maxSafeNat(), fc.maxSafeNat(), (term, index) => {
         expect(entrySize(entry(term, index, 0))).toBe(4 + naiveVarintSize(term) + naiveVarintSize(index))
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { CodecError } from '../../lib/wire/codec.ts'
 import type { RefusedRequest } from '../machine/core/requested.ts'
@@ -164,11 +164,11 @@ describe('a batch of another process', () => {
     }
   })
 
-  it('LINK15: a damaged batch is refused or is another whole one, and the commands beside it stay as they are', () => {
+  it('LINK15: a damaged batch is refused or is another whole one, and the commands beside it stay as they are', async () => {
     const damage = fc.record({ isGood: fc.boolean(), at: fc.nat(), byte: fc.nat(255), cut: fc.boolean() })
     const beside = received(good)
     let taken = 0
-    fc.assert(
+    await fc.assert(
       fc.property(damage, ({ isGood, at, byte, cut }) => {
         const bytes = new Uint8Array(isGood ? good : others)
         bytes[at % bytes.length] = byte

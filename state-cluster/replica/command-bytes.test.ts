@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { AuctionId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
 import { type Command, decodeCommand, encodeCommand, type PlaceBid } from '../machine/index.ts'
@@ -96,7 +96,7 @@ describe('the bytes of a command', () => {
     expect(found.length).toBeGreaterThan(0.9 * bids.length)
   })
 
-  it('LINK15: a bid is written as the codec writes it, whatever is in it', () => {
+  it('LINK15: a bid is written as the codec writes it, whatever is in it', async () => {
     const odd = <T>(usual: fc.Arbitrary<T>) => fc.oneof({ weight: 9, arbitrary: usual }, fc.anything())
     const id = odd(fc.oneof(fc.string({ maxLength: 140 }), fc.stringMatching(/^[ -~]{1,128}$/)))
     const count = odd(fc.oneof(fc.nat(300), fc.nat(), fc.maxSafeNat(), fc.double(), fc.constant(-0)))
@@ -122,7 +122,7 @@ describe('the bytes of a command', () => {
       }
     }
     let written = 0
-    fc.assert(
+    await fc.assert(
       fc.property(any, fc.constantFrom('max', 'exact', 'least', undefined), (fields, kind) => {
         const given = { ...fields, kind } as unknown as PlaceBid
         const into = new Uint8Array(500)
@@ -152,7 +152,7 @@ describe('the bytes of a command', () => {
       expect(writeBid(new Uint8Array(500), { ...bid, arrival, seen: { version } } as PlaceBid)).toBe(0)
   })
 
-  it('STORE18: whatever bytes are taken for a bid decode to one, and so does what stands after them', () => {
+  it('STORE18: whatever bytes are taken for a bid decode to one, and so does what stands after them', async () => {
     const good = [
       bid,
       { ...bid, ageMs: 300 },
@@ -168,7 +168,7 @@ describe('the bytes of a command', () => {
       second: fc.option(fc.record({ at: fc.nat(), byte: fc.nat(255) }), { nil: undefined }),
     })
     let taken = 0
-    fc.assert(
+    await fc.assert(
       fc.property(damage, ({ which, at, byte, second }) => {
         const bytes = Buffer.from(bytesOf(good[which] as Command))
         bytes[at % bytes.length] = byte

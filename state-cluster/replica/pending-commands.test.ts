@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type PendingBatch, PendingCommands } from './pending-commands.ts'
 
@@ -278,7 +278,7 @@ describe('pending commands', () => {
     expect(proposed.answer).toBe(7)
   })
 
-  it('STORE11: however a command ends, its bytes are free again', () => {
+  it('STORE11: however a command ends, its bytes are free again', async () => {
     const step = fc.oneof(
       fc.record({
         kind: fc.constant('add' as const),
@@ -288,7 +288,7 @@ describe('pending commands', () => {
       }),
       fc.record({ kind: fc.constantFrom('propose', 'apply', 'tick', 'drop', 'skip', 'term') }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const pending = new PendingCommands<PendingBatch<number>, number>(limits, restOf)
         const waiting: { fate: Fate; bytes: number; count: number }[] = []

@@ -1,5 +1,5 @@
 /** Any value that the real codecs accept must survive each way in which it is stored or sent. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { packTuple, unpackTuple } from '../../lib/wire/tuples.ts'
 import type { GroupId } from '../../protocol/ids.ts'
@@ -52,8 +52,8 @@ const commandTuple = fc
   .tuple(fc.constantFrom(...commands), values)
   .map(([command, chosen]) => vary(encodeCommand(command) as unknown[], chosen, decodeCommand))
 
-it('STORE9: events and commands are the same, with the same hash, after packing and after sending', () => {
-  fc.assert(
+it('STORE9: events and commands are the same, with the same hash, after packing and after sending', async () => {
+  await fc.assert(
     fc.property(fc.oneof(eventTuple, commandTuple), (tuple) => {
       const copies = [unpack(pack(tuple)), unpackTogether(packTogether(tuple)), unpackTuple(packTuple(tuple))]
       for (const copy of copies) {
@@ -69,7 +69,7 @@ it('STORE9: the history gives back every event exactly, wherever the checkpoints
   const stream = { kind: 1, key: 'a' }
   const checkpoints = fc.array(fc.array(eventTuple, { maxLength: 40, size: 'max' }), { maxLength: 4 })
   await fc.assert(
-    fc.asyncProperty(checkpoints, async (batches) => {
+    fc.property(checkpoints, async (batches) => {
       const store = new MemoryDisk().open()
       const tuples = batches.flat()
       const history = new History<readonly unknown[]>(

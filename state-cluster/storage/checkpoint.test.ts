@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { GroupId } from '../../protocol/ids.ts'
 import { newConfState } from '../raft/index.ts'
@@ -264,7 +264,7 @@ describe('checkpoint', () => {
       inFlightSurvives: fc.boolean(),
     })
     await fc.assert(
-      fc.asyncProperty(fc.array(round, { maxLength: 6 }), async (rounds) => {
+      fc.property(fc.array(round, { maxLength: 6 }), async (rounds) => {
         const disk = new MemoryDisk()
         const setup = disk.open()
         await setup.commit([writeOfCheckpoint(groupId, at(1))])

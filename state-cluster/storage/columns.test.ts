@@ -1,10 +1,10 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { fromColumns, toColumns } from './columns.ts'
 import { pack, unpack } from './pack.ts'
 
 describe('columns', () => {
-  it('STORE9: give back tuples of any lengths and kinds, also packed', () => {
+  it('STORE9: give back tuples of any lengths and kinds, also packed', async () => {
     const cell = fc.oneof(
       fc.nat({ max: Number.MAX_SAFE_INTEGER }),
       fc.string(),
@@ -12,7 +12,7 @@ describe('columns', () => {
       fc.constant(null),
       fc.constantFrom(0, Number.MAX_SAFE_INTEGER),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.array(cell, { maxLength: 6 }), { maxLength: 40 }), (tuples) => {
         expect(fromColumns(toColumns(tuples))).toEqual(tuples)
         expect(fromColumns(unpack(pack(toColumns(tuples))))).toEqual(tuples)

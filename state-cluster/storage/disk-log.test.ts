@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { GroupId } from '../../protocol/ids.ts'
 import { type Entry, entrySize, newConfState } from '../raft/index.ts'
@@ -320,7 +320,7 @@ describe('disk log', () => {
       fc.record({ kind: fc.constant('reopen' as const) }),
     )
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(step, { maxLength: 40 }),
         fc.constantFrom(0, 40, 200, 1e6),
         async (steps, tail) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import type { GroupId } from '../../protocol/ids.ts'
 import { History, type HistoryCodec } from './history.ts'
@@ -81,7 +81,7 @@ it('ARCHIVE6: whenever each replica writes and removes, all have the same blocks
     ),
   })
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 14 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 14 }), async (steps) => {
       const replicas = [new Replica(), new Replica()]
       const all = { a: [] as number[], b: [] as number[] }
       let position = 0

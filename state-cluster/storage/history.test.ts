@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { GroupId } from '../../protocol/ids.ts'
 import { appendEvents, compressEvents, emptyBlock } from './event-blocks.ts'
@@ -183,7 +183,7 @@ describe('history', () => {
   it('STORE9: written in pieces of any size, with crashes between, the events of each auction are there', async () => {
     const step = fc.record({ counts: fc.tuple(fc.nat(140), fc.nat(3)), isLost: fc.boolean() })
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 12 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 12 }), async (steps) => {
         const { store, open } = makeHistory()
         let history = open()
         // What the last checkpoint that held has of each auction; a crash goes back to it, and the log gives the rest.
@@ -225,7 +225,7 @@ describe('history', () => {
   it('STREAM2: after any position, events that do not know their places come in order, each once, also after crashes', async () => {
     const step = fc.record({ count: fc.nat(180), gap: fc.integer({ min: 1, max: 5 }), isLost: fc.boolean() })
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 12 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 12 }), async (steps) => {
         const { store, open } = makeHistory()
         let history = open()
         const all: number[] = []
@@ -297,28 +297,24 @@ describe('history', () => {
 
   it('STORE16: the bytes of a block follow from its events, whenever they were written', async () => {
     await fc.assert(
-      fc.asyncProperty(
-        fc.array(fc.nat(40), { maxLength: 8 }),
-        fc.option(fc.nat(150)),
-        async (counts, end) => {
-          const one = makeHistory()
-          const other = makeHistory()
-          const total = counts.reduce((sum, count) => sum + count, 0)
-          const eventAt = (seq: number): Event =>
-            seq === end ? { of: a, seq, text: 'the end' } : event(a, seq)
-          for (let seq = 1; seq <= total; seq++) one.history.add(eventAt(seq), seq)
-          await one.store.commit([...one.history.freeze().writes])
-          let seq = 0
-          for (const count of counts) {
-            for (const to = seq + count; seq < to;) other.history.add(eventAt(++seq), seq)
-            await other.store.commit([...other.history.freeze().writes])
-            other.history.thaw()
-          }
-          const blocks = (store: typeof one.store): string[] =>
-            [0, 1, 2, 3, 4, 5].map((number) => String(store.get(eventBlockKey(groupId, a, number))))
-          expect(blocks(one.store)).toEqual(blocks(other.store))
-        },
-      ),
+      fc.property(fc.array(fc.nat(40), { maxLength: 8 }), fc.option(fc.nat(150)), async (counts, end) => {
+        const one = makeHistory()
+        const other = makeHistory()
+        const total = counts.reduce((sum, count) => sum + count, 0)
+        const eventAt = (seq: number): Event =>
+          seq === end ? { of: a, seq, text: 'the end' } : event(a, seq)
+        for (let seq = 1; seq <= total; seq++) one.history.add(eventAt(seq), seq)
+        await one.store.commit([...one.history.freeze().writes])
+        let seq = 0
+        for (const count of counts) {
+          for (const to = seq + count; seq < to;) other.history.add(eventAt(++seq), seq)
+          await other.store.commit([...other.history.freeze().writes])
+          other.history.thaw()
+        }
+        const blocks = (store: typeof one.store): string[] =>
+          [0, 1, 2, 3, 4, 5].map((number) => String(store.get(eventBlockKey(groupId, a, number))))
+        expect(blocks(one.store)).toEqual(blocks(other.store))
+      }),
     )
   })
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { fromColumns, type Tuple } from './columns.ts'
 import { isRounded, LostEvent, restoreRounded } from './rounded-blocks.ts'
@@ -33,10 +33,10 @@ describe('rounded blocks', () => {
     fc.constant(-most),
   )
 
-  it('STORE9: are restored exactly, also if their first events were packed twice', () => {
+  it('STORE9: are restored exactly, also if their first events were packed twice', async () => {
     const amount = fc.oneof(small, small, huge)
     const cells = fc.tuple(fc.oneof(rate, small, timestamp), fc.oneof(rate, small, huge), amount)
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(cells, { maxLength: 64, size: 'max' }),
         fc.nat(64),

@@ -1,11 +1,11 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { partsOfRowName, rowName } from './layout.ts'
 import { pack, unpackTogether } from './pack.ts'
 import { allocate } from './slab.ts'
 
-it('arrays of any lengths begin as zeros, and none overlaps another', () => {
-  fc.assert(
+it('arrays of any lengths begin as zeros, and none overlaps another', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(1_100), { maxLength: 100, size: 'max' }), (lengths) => {
       const arrays = lengths.map((length, at) => {
         const bytes = allocate(length)
@@ -17,9 +17,9 @@ it('arrays of any lengths begin as zeros, and none overlaps another', () => {
   )
 })
 
-it('names and values that share slabs are decoded without their neighbours', () => {
+it('names and values that share slabs are decoded without their neighbours', async () => {
   const tuple = fc.array(fc.oneof(fc.string({ unit: 'grapheme', maxLength: 80, size: 'max' }), fc.integer()))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.string(), tuple)), (rows) => {
       const stored = rows.map(([key, value]) => {
         const packed = pack(value)

@@ -1,6 +1,6 @@
 /** A finger on a phone, in Chromium, while the page changes under it or lacks some of its code. */
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { apiOf } from '../../clients/core/api/index.ts'
 import type { HouseHttp } from '../../clients/core/index.ts'
@@ -90,11 +90,11 @@ describe.runIf(here)('a tap', () => {
       banner: () => page.evaluate(`document.body.style.paddingTop = '140px'`),
     }
     const kinds = Object.keys(disturbances) as (keyof typeof disturbances)[]
-    const [order = []] = fc.sample(fc.shuffledSubarray(kinds, { minLength: kinds.length }), {
+    const [order = []] = await fc.sample(fc.shuffledSubarray(kinds, { minLength: kinds.length }), {
       seed: testSeed,
       numRuns: 1,
     })
-    const reactions = fc.sample(fc.nat(400), { seed: testSeed, numRuns: kinds.length })
+    const reactions = await fc.sample(fc.nat(400), { seed: testSeed, numRuns: kinds.length })
 
     for (const [round, kind] of order.entries()) {
       const finger = await aimAt(page, '.notice-action', { row: 1, reactionMs: reactions[round] })

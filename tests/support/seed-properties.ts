@@ -1,5 +1,5 @@
 /** Vitest runs this before each unit test file. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { testSeed } from './seed.ts'
 
 fc.configureGlobal({ seed: testSeed })

@@ -1,7 +1,7 @@
 /** Compares watches and cards with fresh reads from a real server, after random bids, corrections and lost connections. */
 
 import { omit } from 'es-toolkit'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { WebSocket } from 'ws'
 import { systemClock } from '../../../lib/runtime/clock.ts'
@@ -160,7 +160,7 @@ it('CLIENT51 a settled watch equals a fresh read by the same bidder', async () =
   const format = fc.constantFrom<keyof typeof formats>('english', 'english', 'buyNow', 'sealed', 'units')
   const story = fc.array(step, { minLength: 8, maxLength: 20 })
   const standings = new Set<string>()
-  const property = fc.asyncProperty(format, story, async (kind, told) => {
+  const property = fc.property(format, story, async (kind, told) => {
     const { id, saleId } = await createLot(kind)
     const stops = bidders.map(({ session }) => {
       const lot = session.lot(id)
@@ -208,7 +208,7 @@ it('BOARD1 BOARD2 after restarts, cuts and corrections on another server, every 
   const story = fc.array(step, { minLength: 8, maxLength: 20 })
   const standings = new Set<string>()
   let restarts = 0
-  const property = fc.asyncProperty(format, story, fc.nat(40), async (kind, told, restartsAt) => {
+  const property = fc.property(format, story, fc.nat(40), async (kind, told, restartsAt) => {
     const { id, saleId } = await createLot(kind)
     const stops = guests.map(({ session }) => {
       const lot = openBoard(session).lot(id)

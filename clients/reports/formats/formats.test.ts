@@ -1,7 +1,7 @@
 /** Each format is read back by a reader that shares no code with its writer. */
 import { readFileSync } from 'node:fs'
 import { parse } from 'csv-parse/sync'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { readSheet } from 'read-excel-file/node'
 import { extractText } from 'unpdf'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -33,7 +33,7 @@ test('any text comes back from CSV, and none is a formula', async () => {
     isLast: true,
   }
   await fc.assert(
-    fc.asyncProperty(fc.array(text), async (texts) => {
+    fc.property(fc.array(text), async (texts) => {
       const { bytes } = await csv.encode({ ...batch, rows: texts.map((one) => [one, '-1.50']) })
       const records = parse(Buffer.from(bytes)).slice(1)
       expect(records).toEqual(texts.map((one) => [isFormula(one) ? `'${one}` : one, '-1.50']))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { amountMax } from '../../../protocol/money.ts'
 import { leastBid, raises } from './raises.ts'
@@ -37,8 +37,8 @@ describe('suggested amounts', () => {
     expect(raises(reverse, 5)).toEqual([5, 0])
   })
 
-  it('rise strictly and stay within amounts', () => {
-    fc.assert(
+  it('rise strictly and stay within amounts', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: amountMax }), (asking) => {
         const amounts = raises(eur, asking)
         expect(amounts[0]).toBe(asking)

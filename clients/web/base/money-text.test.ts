@@ -2,7 +2,7 @@
  * Tests that amounts use the reader's locale and ISO 4217 decimal places, and that ambiguous input is
  * refused.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { amountMax, digitsOf } from '../../../protocol/money.ts'
 import {
@@ -129,10 +129,10 @@ describe('MONEY3 amounts as typed', () => {
     expect(typedAmount(text, 'EUR', 'en')).toEqual({ ok: false })
   })
 
-  it('what is shown can be typed again, in every language', () => {
+  it('what is shown can be typed again, in every language', async () => {
     const amounts = fc.integer({ min: 0, max: amountMax })
     const currencies = fc.constantFrom('EUR', 'JPY', 'KWD', 'UYW', 'HUF', 'USD', 'DKK')
-    fc.assert(
+    await fc.assert(
       fc.property(amounts, currencies, fc.constantFrom(...languages), (amount, currency, locale) => {
         for (const write of [plainAmount, money, shortMoney]) {
           const text = write(amount, currency, locale)

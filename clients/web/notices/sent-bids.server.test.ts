@@ -1,5 +1,5 @@
 /** Loses the request or the response of every kind of bid, and compares the page's last word with the real server's decision. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { WebSocket } from 'ws'
 import { type Clock, systemClock } from '../../../lib/runtime/clock.ts'
@@ -213,7 +213,7 @@ async function tryBid(name: string, loss: Loss, { isEmbedded, isLong, reloads }:
 
 it.each(Object.keys(kinds))('ROOM7 a lost request or response ends in one true message: %s', async (name) => {
   const trouble = fc.record({ reloads: fc.boolean(), isLong: fc.boolean(), isEmbedded: fc.boolean() })
-  const property = fc.asyncProperty(trouble, trouble, async (first, second) => {
+  const property = fc.property(trouble, trouble, async (first, second) => {
     await tryBid(name, 'request', first)
     expect(await tryBid(name, 'response', second)).toBe(name !== 'tooLow' && name !== 'equalToEarlier')
   })
@@ -247,7 +247,7 @@ it.each([
   session.close()
 })
 
-it('ROOM7 a reload reports a bid that still waits for registration, once, and no other', () => {
+it('ROOM7 a reload reports a bid that still waits for registration, once, and no other', async () => {
   const property = fc.property(fc.array(fc.constantFrom('bid', 'join', 'finish', 'reload')), (steps) => {
     takeHeldBid()
     let isWaiting = false
@@ -259,5 +259,5 @@ it('ROOM7 a reload reports a bid that still waits for registration, once, and no
       isWaiting = step === 'bid'
     }
   })
-  fc.assert(property, { numRuns: 10 })
+  await fc.assert(property, { numRuns: 10 })
 })

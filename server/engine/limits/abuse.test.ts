@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, describe, expect, test } from 'vitest'
 import { type Clock, systemClock } from '../../../lib/runtime/clock.ts'
 import type { AuctionId, GroupId, SubjectId } from '../../../protocol/ids.ts'
@@ -549,7 +549,7 @@ describe('noise', () => {
     const json = await house.client({ token: await house.tokenFor('ann', 'bidder') })
     const msgpack = await house.client({ binary: true, token: await house.tokenFor('bob', 'bidder') })
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.oneof(fc.string({ maxLength: 300 }), fc.json({ maxDepth: 5 })),
         fc.uint8Array({ maxLength: 300 }),
         fc.jsonValue({ maxDepth: 5 }),
@@ -571,7 +571,7 @@ describe('noise', () => {
   test('HTTP1 on any path and query the answer is one of the contract', async () => {
     house = await TestHouse.open()
     await fc.assert(
-      fc.asyncProperty(fc.webPath(), fc.webQueryParameters(), async (path, query) => {
+      fc.property(fc.webPath(), fc.webQueryParameters(), async (path, query) => {
         const response = await fetch(`${house.server.url}${path === '' ? '/' : path}?${query}`)
         expect([200, 400, 404]).toContain(response.status)
         await response.text()

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Budget, type Holder } from './budget.ts'
 
@@ -18,26 +18,30 @@ test('RATE13 one holder has its bound, all together have theirs, and an exempt o
   expect(budget.hold(of('a'))).toBe(false)
 })
 
-test('RATE13 whatever is held and given back, the bounds hold and nothing is left at the end', () => {
+test('RATE13 whatever is held and given back, the bounds hold and nothing is left at the end', async () => {
   const step = fc.record({ key: fc.constantFrom('a', 'b', 'c'), amount: fc.integer({ min: 1, max: 4 }) })
-  fc.assert(
-    fc.property(fc.array(step, { maxLength: 60 }), fc.infiniteStream(fc.boolean()), (steps, gives) => {
-      const budget = new Budget({ perHolderMax: 6, totalMax: 10 })
-      const held: { key: string; amount: number }[] = []
-      const sum = (key?: string): number =>
-        held
-          .filter((one) => key === undefined || one.key === key)
-          .reduce((all, { amount }) => all + amount, 0)
-      for (const { key, amount } of steps) {
-        const back = gives.next().value === true ? held.shift() : undefined
-        if (back !== undefined) budget.release(of(back.key), back.amount)
-        const fits = sum(key) + amount <= 6 && sum() + amount <= 10
-        expect(budget.hold(of(key), amount)).toBe(fits)
-        if (fits) held.push({ key, amount })
-        expect(budget.total).toBe(sum())
-      }
-      for (const { key, amount } of held) budget.release(of(key), amount)
-      expect(budget.total).toBe(0)
-    }),
+  await fc.assert(
+    fc.property(
+      fc.array(step, { maxLength: 60 }),
+      fc.iterator(fc.boolean(), { minLength: Number.POSITIVE_INFINITY }),
+      (steps, gives) => {
+        const budget = new Budget({ perHolderMax: 6, totalMax: 10 })
+        const held: { key: string; amount: number }[] = []
+        const sum = (key?: string): number =>
+          held
+            .filter((one) => key === undefined || one.key === key)
+            .reduce((all, { amount }) => all + amount, 0)
+        for (const { key, amount } of steps) {
+          const back = gives.next().value === true ? held.shift() : undefined
+          if (back !== undefined) budget.release(of(back.key), back.amount)
+          const fits = sum(key) + amount <= 6 && sum() + amount <= 10
+          expect(budget.hold(of(key), amount)).toBe(fits)
+          if (fits) held.push({ key, amount })
+          expect(budget.total).toBe(sum())
+        }
+        for (const { key, amount } of held) budget.release(of(key), amount)
+        expect(budget.total).toBe(0)
+      },
+    ),
   )
 })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { applyPatch } from '../../../clients/core/live/live-read.ts'
 import type { ReadResponse } from '../ws/read-frames.ts'
@@ -18,9 +18,9 @@ const listRows = (count: number): object[] =>
     tags: ['a', 'b'],
   }))
 
-test('FRESH12 a patch turns the known body into the new one', () => {
+test('FRESH12 a patch turns the known body into the new one', async () => {
   const rows = fc.array(fc.oneof(fc.jsonValue(), fc.constantFrom('\\', '"],[', '🎻', ...listRows(5))))
-  fc.assert(
+  await fc.assert(
     fc.property(rows, rows, rows, (first, second, others) => {
       const patches = new Patches()
       const before = respond('1', { lots: [...first, ...listRows(40)], others })

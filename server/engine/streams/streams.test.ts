@@ -2,7 +2,7 @@
  * Streams as clients read them: over HTTP and WebSockets, by those who may, through slow reading and new sockets.
  */
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { systemClock } from '../../../lib/runtime/clock.ts'
 import type { AuctionId, GroupId, RequestId, SubjectId } from '../../../protocol/ids.ts'
@@ -252,7 +252,7 @@ test('STREAM5 whatever the feed and the reads do, each event comes once and in o
   const auctionId = await house.createAuction({ durationMs: 3_600_000 })
   let from = 1
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.constantFrom('fight', 'hold', 'release', 'follow', 'turn'), { maxLength: 12 }),
       async (moves) => {
         const one = await client({ token: ann })

@@ -6,7 +6,7 @@
  * Invariant: whatever clients send and handlers do, the process keeps running, each opened socket is closed exactly
  * once, and its handlers are not called after that. Source: docs/internals/spec.md EDGE8; RFC 6455.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { frameOf, opcodes, RawClient } from '../../../tests/support/raw-client.ts'
 import { edgeBench, type OpenEdge } from '../../testing/edge-bench.ts'
@@ -217,7 +217,7 @@ export function fuzzContract(openEdge: OpenEdge, numRuns = 60): void {
       },
     })
     await fc.assert(
-      fc.asyncProperty(scenario, async ({ deeds: chosen, clients: acts }) => {
+      fc.property(scenario, async ({ deeds: chosen, clients: acts }) => {
         current = []
         seen.clear()
         const clients = await Promise.all(acts.map(() => RawClient.openWebSocket(url)))

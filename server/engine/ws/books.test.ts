@@ -1,5 +1,5 @@
 /** Books on sockets that a test blocks and closes: whether what a client has is what the house has. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { ManualClock } from '../../../lib/runtime/clock.ts'
 import { Random } from '../../../lib/runtime/random.ts'
@@ -197,7 +197,7 @@ test('TRADER4 clients read slowly, come and go: each has the levels of the house
     'gap',
   ] as const
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.tuple(fc.constantFrom(...moves), fc.nat(5)), { minLength: 5, maxLength: 25 }),
       // With the least, each turn writes to one socket.
       fc.constantFrom(1, undefined),

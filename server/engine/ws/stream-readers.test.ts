@@ -1,5 +1,5 @@
 /** Followers on sockets that a test blocks: what a slow client gets, and what it may hold. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test, vi } from 'vitest'
 import { ManualClock } from '../../../lib/runtime/clock.ts'
 import type { AuctionId, GroupId, RequestId, SubjectId } from '../../../protocol/ids.ts'
@@ -122,7 +122,7 @@ const upTo = (end: number): number[] => Array.from({ length: end }, (_, at) => a
 
 test('STREAM5 however slowly a client reads, it gets each event once and in order, and is never closed for them', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.constantFrom('one', 'few', 'many', 'block', 'read', 'again', 'turn', 'outage', 'over'), {
         maxLength: 14,
       }),

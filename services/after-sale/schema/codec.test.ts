@@ -1,6 +1,6 @@
 /** The codec against the Protobuf library. */
 import { create, toBinary } from '@bufbuild/protobuf'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Codec } from './codec.ts'
 import { decodeBatch, type Envelope, encodeBatch, UnreadableEvent } from './events.ts'
@@ -25,10 +25,10 @@ const sound: Envelope = {
   data: Buffer.from('x'),
 }
 
-test('SCHEMA3 the codec writes the same bytes as the library, and reads them back', () => {
+test('SCHEMA3 the codec writes the same bytes as the library, and reads them back', async () => {
   const codec = new Codec(EventBatchSchema)
   const comparable = (one: { data: Buffer }) => ({ ...one, data: one.data.toString() })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(event), (events) => {
       const wide = events.map((one) => ({ ...one, number: BigInt(one.number), atMs: BigInt(one.atMs) }))
       const bytes = toBinary(EventBatchSchema, create(EventBatchSchema, { events: wide }))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { FeedRing } from './feed-ring.ts'
 
@@ -10,11 +10,11 @@ function indexesAfter(ring: FeedRing, from: number): number[] {
 }
 
 describe('the recent feed', () => {
-  it('LINK8: holds every batch above its floor, within its bytes', () => {
+  it('LINK8: holds every batch above its floor, within its bytes', async () => {
     const pushes = fc.array(fc.record({ step: fc.integer({ min: 1, max: 5 }), bytes: fc.nat(40) }), {
       maxLength: 400,
     })
-    fc.assert(
+    await fc.assert(
       fc.property(pushes, fc.nat(300), (steps, from) => {
         const ring = new FeedRing(200, 10)
         const all: number[] = []

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { outboxRowKind } from '../outbox.ts'
 import { BlockLog, type Numbered } from './blocks.ts'
@@ -12,13 +12,13 @@ function log(): { log: BlockLog<Numbered>; changes: Changes } {
 }
 
 describe('BlockLog', () => {
-  it('keeps records in order, gives the first, and is the same after a restore', () => {
+  it('keeps records in order, gives the first, and is the same after a restore', async () => {
     const step = fc.record({
       gap: fc.oneof(fc.constant(0), fc.nat(100)),
       remove: fc.boolean(),
       at: fc.nat(1_000),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 300 }), (steps) => {
         const { log: one, changes } = log()
         const live: Numbered[] = []

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Plain } from '../../../lib/wire/codec.ts'
 import { Changes, type RowChange, Stored } from './changes.ts'
@@ -42,8 +42,8 @@ const steps: fc.Arbitrary<Step[]> = fc.array(
 )
 
 describe('Changes', () => {
-  it('HASH2, HASH3: takes make the rows, and the hash depends on the rows alone', () => {
-    fc.assert(
+  it('HASH2, HASH3: takes make the rows, and the hash depends on the rows alone', async () => {
+    await fc.assert(
       fc.property(steps, (list) => {
         const changes = new Changes()
         const things = new Map<string, Thing>()

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { DueHeap, type DueItem } from './due.ts'
 
@@ -18,9 +18,9 @@ function drain(heap: DueHeap<Item>): Item[] {
 }
 
 describe('DueHeap', () => {
-  it('DUE1: items leave in order of due time, then ordinal, after any inserts, moves and removals', () => {
+  it('DUE1: items leave in order of due time, then ordinal, after any inserts, moves and removals', async () => {
     const step = fc.record({ ordinal: fc.nat(60), dueMs: fc.nat(40), remove: fc.boolean() })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 300 }), (steps) => {
         const heap = new DueHeap<Item>()
         const items = Array.from({ length: 61 }, (_, ordinal): Item => ({ ordinal, dueIndex: -1, dueMs: 0 }))

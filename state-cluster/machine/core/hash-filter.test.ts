@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { HashFilter } from './hash-filter.ts'
 
@@ -9,8 +9,8 @@ const hashes = fc.oneof(
 )
 
 describe('REQUEST2 the filter of request ids', () => {
-  it('has every hash that was added and not removed, however it grew', () => {
-    fc.assert(
+  it('has every hash that was added and not removed, however it grew', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(hashes, fc.boolean()), { maxLength: 3_000 }), (steps) => {
         const filter = new HashFilter()
         const all: number[] = []

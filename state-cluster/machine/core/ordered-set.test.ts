@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { mergeAfter, OrderedSet } from './ordered-set.ts'
 
@@ -7,9 +7,9 @@ function contents<T extends number | string>(set: OrderedSet<T>): T[] {
 }
 
 describe('OrderedSet', () => {
-  it('is a sorted set, whatever is added and removed', () => {
+  it('is a sorted set, whatever is added and removed', async () => {
     const step = fc.record({ add: fc.boolean(), value: fc.integer({ min: 0, max: 700 }) })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 2_000 }), (steps) => {
         const set = new OrderedSet<number>()
         const twin = new Set<number>()
@@ -62,9 +62,9 @@ describe('OrderedSet of objects', () => {
 })
 
 describe('mergeAfter', () => {
-  it('gives the union in order, each once, and no more than requested', () => {
+  it('gives the union in order, each once, and no more than requested', async () => {
     const values = fc.uniqueArray(fc.integer({ min: 1, max: 300 }), { maxLength: 300 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(values, { maxLength: 6 }), fc.nat(300), fc.nat(50), (lists, after, limit) => {
         const sets = lists.map((list) => {
           const set = new OrderedSet<number>()

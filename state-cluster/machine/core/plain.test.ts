@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Plain } from '../../../lib/wire/codec.ts'
 import { hashPlain, hexOf } from './plain.ts'
@@ -43,12 +43,12 @@ describe('hashPlain', () => {
     expect(hex('a', 1)).not.toBe(hex('a', 2))
   })
 
-  it('changes when one field changes', () => {
+  it('changes when one field changes', async () => {
     const plain = fc.array(fc.oneof(fc.maxSafeInteger(), fc.string(), fc.boolean()), {
       minLength: 1,
       maxLength: 6,
     })
-    fc.assert(
+    await fc.assert(
       fc.property(plain, plain, (one, other) => {
         expect(hex(one) === hex(other)).toBe(JSON.stringify(one) === JSON.stringify(other))
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Changes } from './changes.ts'
 import { RequestLog, type RequestTuple } from './request-log.ts'
@@ -14,13 +14,13 @@ const tuple = (number: number): RequestTuple => [
 ]
 
 describe('RequestLog', () => {
-  it('REQUEST1: has the requests that were added and not removed, in order, and their rows, also after a restore', () => {
+  it('REQUEST1: has the requests that were added and not removed, in order, and their rows, also after a restore', async () => {
     const step = fc.record({
       what: fc.constantFrom('add', 'add', 'add', 'remove', 'drain', 'read', 'save', 'restore'),
       gap: fc.oneof(fc.constant(0), fc.constant(0), fc.nat(100)),
       at: fc.nat(1_000),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 400 }), (steps) => {
         let changes = new Changes()
         let log = new RequestLog(changes, 'requests')

@@ -1,7 +1,7 @@
 /**
  * Fixtures for the peer tests: messages, snapshot rows and handlers that record what they receive.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { TransportError } from '../../../lib/wire/errors.ts'
 import type { GroupId } from '../../../protocol/ids.ts'
 import {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import { decodeEntry, encodeEntry } from '../../commands.ts'
@@ -156,9 +156,9 @@ describe('what is archived', () => {
     expect(one.extend(1_000, 'eve')).toEqual({ ok: false, code: 'not_the_seller' })
   })
 
-  it('ARCHIVE3, ARCHIVE4: replies, views, standings, histories and lists do not depend on what is archived', () => {
+  it('ARCHIVE3, ARCHIVE4: replies, views, standings, histories and lists do not depend on what is archived', async () => {
     let archived = 0
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(2 ** 31), fc.nat(199), (seed, restartAt) => {
         const stream = new Stream(seed)
         const kept = new TestGroup()

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { Sale } from '../../testing/sale.ts'
@@ -37,13 +37,13 @@ function closingIds(groups: readonly Sale[], limit: number, tag?: string): strin
 }
 
 describe('closingPage', () => {
-  it('LIST1: open auctions of all groups by deadline, each once, in pages of any size, with a tag or without', () => {
+  it('LIST1: open auctions of all groups by deadline, each once, in pages of any size, with a tag or without', async () => {
     const groups = [groupOf(60), groupOf(40, 100), groupOf(0)]
     const all = groups.flatMap((group, at) =>
       [...group.state.auctions.all()].map((auction) => ({ at, auction, view: group.view(auction.id) })),
     )
     const tag = fc.option(fc.constantFrom('art', 'clock', 'none'), { nil: undefined })
-    fc.assert(
+    await fc.assert(
       fc.property(tag, fc.integer({ min: 1, max: 120 }), (tag, limit) => {
         const expected = all
           .filter(({ view }) => view.status === 'open' && (tag === undefined || view.tags.includes(tag)))

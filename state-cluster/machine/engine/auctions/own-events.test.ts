@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import { apply } from '../../apply.ts'
@@ -26,9 +26,9 @@ function ownOf(sale: Sale, bidder: string, fromSeq: number, limit = 10_000) {
 }
 
 describe("a bidder's own events", () => {
-  it('STREAM1, AUCTION7: a bidder gets its private events as they were published, from every event on', () => {
+  it('STREAM1, AUCTION7: a bidder gets its private events as they were published, from every event on', async () => {
     let compared = 0
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(2 ** 31), (seed) => {
         const stream = new Stream(seed)
         const state = emptyState()
@@ -105,12 +105,12 @@ describe("a bidder's own events", () => {
     return sale
   }
 
-  it('AUCTION7: misses none among the events of other auctions, whether those have the same stamp or not', () => {
+  it('AUCTION7: misses none among the events of other auctions, whether those have the same stamp or not', async () => {
     const runs = fc.array(fc.tuple(fc.constantFrom(1, 2, 63, 64, 65, 140), fc.boolean()), {
       minLength: 1,
       maxLength: 7,
     })
-    fc.assert(
+    await fc.assert(
       fc.property(runs, fc.nat(), (drawn, from) => {
         const sale = dealing(drawn)
         const fromSeq = from % (sale.view().seq + 1)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import { stats } from '../../stats.ts'
@@ -47,12 +47,12 @@ function pagesOf(one: Sale, query: { status?: AuctionStatus; tag?: string }, lim
 }
 
 describe('auctionPage', () => {
-  it('AUCTION5: by status and tag, in order of creation, each auction once', () => {
+  it('AUCTION5: by status and tag, in order of creation, each auction once', async () => {
     const one = manyAuctions(150)
     const all = Array.from({ length: 150 }, (_, i) => one.view(`a${i}`))
     const status = fc.option(fc.constantFrom(...statuses), { nil: undefined })
     const tag = fc.option(fc.constantFrom('art', 'clock', 'none'), { nil: undefined })
-    fc.assert(
+    await fc.assert(
       fc.property(status, tag, fc.integer({ min: 1, max: 200 }), (status, tag, limit) => {
         const query = { ...(status === undefined ? {} : { status }), ...(tag === undefined ? {} : { tag }) }
         const expected = all.filter(

@@ -1,10 +1,10 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { ByNumber } from './by-number.ts'
 
-it('ORDER1: orders are found by number and listed in order, whichever of them come and go', () => {
+it('ORDER1: orders are found by number and listed in order, whichever of them come and go', async () => {
   const numbers = fc.array(fc.integer({ min: 1, max: 120 }), { maxLength: 600, size: 'max' })
-  fc.assert(
+  await fc.assert(
     fc.property(numbers, (toggled) => {
       const list = new ByNumber<{ readonly number: number }>()
       const model = new Map<number, { readonly number: number }>()

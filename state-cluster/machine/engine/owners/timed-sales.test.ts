@@ -1,5 +1,5 @@
 /** Every kind of trouble, at random moments of a sale whose lots extend alone or in closing groups. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { recoveryMsDefault } from '../../../../protocol/auctions/recovery.ts'
 import type { AuctionId, ServerId } from '../../../../protocol/ids.ts'
@@ -112,9 +112,9 @@ function playUntilClose({ bids, closesEveryMs, groups }: Evening): TimedSale {
   return sale
 }
 
-function forEvenings(check: (sale: TimedSale, evening: Evening) => void): void {
+async function forEvenings(check: (sale: TimedSale, evening: Evening) => void): Promise<void> {
   const property = fc.property(evenings, (evening) => check(playUntilClose(evening), evening))
-  fc.assert(property, { numRuns: 40 })
+  await fc.assert(property, { numRuns: 40 })
 }
 
 function expectWholeGroups(sale: TimedSale, { groups }: Evening): void {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import type { AuctionId, GroupId, SubjectId } from '../../../../protocol/ids.ts'
 import type { Command } from '../../core/domain.ts'
@@ -25,7 +25,7 @@ const anyBid = fc.record({
   seen: fc.constantFrom({}, {}, { multiplier: 4 }, { version: 2 }),
 })
 
-it('FAIR18 a bid is viable exactly if it would be accepted', () => {
+it('FAIR18 a bid is viable exactly if it would be accepted', async () => {
   const acceptedOn = new Set<string>()
   const agrees = fc.property(fc.array(anyBid, { minLength: 30 }), (bids) => {
     const room = openRoom()
@@ -37,7 +37,7 @@ it('FAIR18 a bid is viable exactly if it would be accepted', () => {
       if (isViable) acceptedOn.add(bid.auctionId)
     }
   })
-  fc.assert(agrees, { numRuns: 40 })
+  await fc.assert(agrees, { numRuns: 40 })
   expect(acceptedOn.size).toBe(4)
 })
 

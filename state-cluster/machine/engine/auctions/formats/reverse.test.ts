@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Sale } from '../../../testing/sale.ts'
 
@@ -85,13 +85,13 @@ describe('a reverse auction', () => {
     }
   })
 
-  it('REVERSE1: with equal steps it is the English auction in a mirror', () => {
+  it('REVERSE1: with equal steps it is the English auction in a mirror', async () => {
     const bid = fc.record({
       bidder: fc.constantFrom('ann', 'bob', 'eve'),
       by: fc.integer({ min: 0, max: 4_000 }),
       kind: fc.constantFrom('max', 'max', 'exact'),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(bid, { maxLength: 14 }), fc.option(fc.nat(4_000)), (bids, short) => {
         const top = 1_000_000
         const increments = [{ from: 0, step: 70 }]

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import { publicEventFrame } from '../../../../../server/engine/frames/frames.ts'
@@ -166,9 +166,9 @@ describe('a reverse auction in which bidders see ranks', () => {
     small.accept('ann', 6_000)
   })
 
-  it('RANK1, RANK3: what bidders have heard is where their bids are, after any bids', () => {
+  it('RANK1, RANK3: what bidders have heard is where their bids are, after any bids', async () => {
     const bid = fc.record({ bidder: fc.constantFrom('ann', 'bob', 'eve', 'zoe'), steps: fc.nat(12) })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(bid, { maxLength: 30 }), (bids) => {
         const one = sale()
         const best = new Map<string, { readonly amount: number; readonly at: number }>()

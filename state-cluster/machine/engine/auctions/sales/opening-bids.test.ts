@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { defaultIncrements, stepUp } from '../../../../../protocol/money.ts'
 import { lot, Room } from '../../../testing/room.ts'
@@ -46,10 +46,10 @@ describe('ABSENT3: absentee bids are resolved together', () => {
     expect(open(leave(Object.entries(bids), terms))).toEqual({ leader, price })
   })
 
-  it('the highest leads at the price that the second sets; every bid is in the history, and the ledger agrees', () => {
+  it('the highest leads at the price that the second sets; every bid is in the history, and the ledger agrees', async () => {
     const amount = fc.integer({ min: 100, max: 112 }).map((units) => units * 500)
     const increments = defaultIncrements('USD')
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(amount, { minLength: 1, maxLength: 6 }), fc.option(amount), (amounts, reserve) => {
         const bids = amounts.map((one, at) => [`b${at}`, one] as const)
         const room = leave(bids, reserve === null ? {} : { reserve })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { AuctionId, SaleId } from '../../../../../../protocol/ids.ts'
 import { mayCostMore, noCharges } from '../../../../../../protocol/sales/charges.ts'
@@ -116,7 +116,7 @@ describe('drafts', () => {
   })
 })
 
-test('any order of commands on drafts keeps the state valid, also across restarts and archiving', () => {
+test('any order of commands on drafts keeps the state valid, also across restarts and archiving', async () => {
   const step = fc.tuple(fc.nat(draftCommandKinds), fc.nat(1_000))
   const property = fc.property(fc.array(step, { minLength: 150, maxLength: 150 }), (steps) => {
     const room = new Room({}, { ...small, publishedLotsPerStep: 1, endedAuctionsMax: 1 })
@@ -125,7 +125,7 @@ test('any order of commands on drafts keeps the state valid, also across restart
       else room.ask(buildDraftCommand(kind, draw, at))
     room.check()
   })
-  fc.assert(property, { numRuns: 25, endOnFailure: true })
+  await fc.assert(property, { numRuns: 25, endOnFailure: true })
 })
 
 describe('editing a sale', () => {

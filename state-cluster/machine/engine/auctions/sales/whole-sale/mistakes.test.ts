@@ -1,5 +1,5 @@
 /** Plays each random sale twice: once as it should go, and once with mistakes that are then corrected. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { limits } from '../../../../core/limits.ts'
 import { invoicesOf } from '../../../../office/billing/invoices/invoice.ts'
@@ -73,8 +73,8 @@ function play({ bids, noticedAt, paid, right, wrong }: Plan, hasMistakes: boolea
   return { balances, purchases: purchases.sort(), won: buyers.map((buyer) => room.paddle(buyer)?.won) }
 }
 
-it('WHOLE3, WHOLE5, RATES2: corrected mistakes leave the same winners and balances as no mistakes', () => {
-  fc.assert(
+it('WHOLE3, WHOLE5, RATES2: corrected mistakes leave the same winners and balances as no mistakes', async () => {
+  await fc.assert(
     fc.property(plans, (plan) => {
       expect(play(plan, true)).toEqual(play(plan, false))
     }),
