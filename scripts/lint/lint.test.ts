@@ -57,6 +57,21 @@ const typed = [
   "params.get('id')",
 ]
 
+const unawaited = [
+  'fc.assert(property)',
+  'fc.assert(property, { numRuns: 10 })',
+  'void fc.assert(property)',
+  'const values = fc.sample(fc.nat(), 3)',
+  'cases.forEach((property) => fc.assert(property))',
+  'await run(() => { fc.assert(property) })',
+]
+const awaited = [
+  'await fc.assert(property, { numRuns: 10 })',
+  'const values = await fc.sample(fc.nat(), 3)',
+  'const property = fc.property(fc.nat(), (count) => count >= 0)',
+]
+const otherImports = ["import { assert } from 'fast-check'", "import * as check from 'fast-check'"]
+
 const plants: Readonly<Record<string, string>> = {
   'lib/runtime/long.ts': functionOf(90),
   'lib/runtime/short.ts': functionOf(80),
@@ -72,6 +87,12 @@ const plants: Readonly<Record<string, string>> = {
     [...byPath, ...typed].map((call, at) => [
       `clients/web/call-${at}.ts`,
       `export class A { #http = 1; a = ${call} }\n`,
+    ]),
+  ),
+  ...Object.fromEntries(
+    [...unawaited, ...awaited, ...otherImports].map((statement, at) => [
+      `lib/runtime/property-${at}.test.ts`,
+      `import * as fc from 'fast-check'\n${statement}\n`,
     ]),
   ),
   'state-cluster/storage/other.ts': "import 'lmdb'\n",
@@ -131,6 +152,14 @@ it('a native package is imported in its one file only', () => {
 it('the pages send no request by its path', () => {
   for (const [at, call] of [...byPath, ...typed].entries())
     expect(refused(`clients/web/call-${at}.ts`, 'Use apiOf'), call).toBe(byPath.includes(call))
+})
+
+it('a property is awaited, and fast-check has the name by which the linter knows it', () => {
+  for (const [at, statement] of [...unawaited, ...awaited, ...otherImports].entries()) {
+    const path = `lib/runtime/property-${at}.test.ts`
+    expect(refused(path, 'Await this call'), statement).toBe(unawaited.includes(statement))
+    expect(refused(path, 'Import fast-check as'), statement).toBe(otherImports.includes(statement))
+  }
 })
 
 it('a floating promise and a circle of imports are refused', () => {
