@@ -46,7 +46,8 @@ export function schemaFaults(object: K8sObject): readonly string[] {
   if (folder === undefined) return [`${title}: no cluster serves ${apiVersion}`]
   let models: Readonly<Record<string, Model>>
   try {
-    models = require(`${folder}/${apiVersion}/${kind}`)
+    // The packages export their modules only to `import`, so `require` needs the path.
+    models = require(fileURLToPath(import.meta.resolve(`${folder}/${apiVersion}/${kind}`)))
   } catch {
     return [`${title}: ${apiVersion} has no ${kind}`]
   }
@@ -66,23 +67,13 @@ function withoutLineEnds(object: K8sObject): K8sObject {
   return { ...object, data: Object.fromEntries(data) }
 }
 
-/** The packaged types of the Gateway API are older than `infrastructure.parametersRef`. */
-function omitNewerFields(object: K8sObject): K8sObject {
-  if (object.kind !== 'Gateway') return object
-  const spec = object.spec as { readonly infrastructure?: object }
-  return {
-    ...object,
-    spec: { ...spec, infrastructure: { ...spec.infrastructure, parametersRef: undefined } },
-  }
-}
-
 /**
  * Finds unknown fields by compiling each object as a TypeScript literal on its own line, which triggers
  * excess property checks. Takes a second or two for any number of objects. They must have passed
  * `schemaFaults`.
  */
 export function unknownFields(all: readonly K8sObject[]): readonly string[] {
-  const objects = all.filter((object) => !isUnchecked(object)).map(omitNewerFields)
+  const objects = all.filter((object) => !isUnchecked(object))
   const folder = mkdtempSync(join(tmpdir(), 'martillo-fields-'))
   const lines = objects.map((object, at) => {
     const { apiVersion, kind } = object
