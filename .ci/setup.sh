@@ -72,7 +72,7 @@ if [ ${#need[@]} -gt 0 ]; then
 fi
 if ! command -v stripe-mock >/dev/null; then
   tools=$(mktemp -d)
-  GOBIN=$tools go install github.com/stripe/stripe-mock@v0.203.0
+  GOBIN=$tools go install github.com/stripe/stripe-mock@v0.208.0
   export PATH=$tools:$PATH
 fi
 if ! command -v kubectl >/dev/null; then

@@ -142,12 +142,10 @@ export class FakeStripe extends StripeAccount {
       authorization: 'Bearer sk_test_martillo',
       'content-type': 'application/x-www-form-urlencoded',
     }
-    // stripe-mock 0.203.0 is older than this parameter of Checkout, so only the types of the `stripe` package check it.
-    const known = body.split('&').filter((field) => !field.startsWith('allowed_payment_method_types'))
     const response = await fetch(this.mockUrl + target, {
       method,
       headers,
-      ...(method === 'POST' && { body: known.join('&') }),
+      ...(method === 'POST' && { body }),
     })
     const answer = await response.text()
     if (!response.ok) this.invalid.push(`${method} ${target}: ${answer}`)

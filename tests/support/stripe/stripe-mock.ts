@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process'
 import { freePort, hasTool, until } from '../processes.ts'
 
 export const hasStripeMock = (): boolean => hasTool('stripe-mock', 'stripe-mock', ['-version'])
-export const noStripeMock = 'stripe-mock is not installed (go install github.com/stripe/stripe-mock@v0.203.0)'
+export const noStripeMock = 'stripe-mock is not installed (go install github.com/stripe/stripe-mock@v0.208.0)'
 
 export async function startStripeMock(): Promise<{ readonly url: string; close(): void }> {
   const address = `127.0.0.1:${await freePort()}`
