@@ -13,7 +13,7 @@ import { workloadsOf } from './k8s/objects.ts'
 import { type Environment, environments, noDigest, Promotion, PromotionError } from './k8s/promotion.ts'
 import { manifests } from './k8s/render.ts'
 
-const help = `Usage: npx tsx scripts/promote.ts VERB [options]
+const help = `Usage: node scripts/promote.ts VERB [options]
 
   FROM TO                      put what is certified in FROM into TO's overlay: dev uat, or uat prd
   certify dev NAME@sha256:…    say that an image passed its tests: --run URL --passed N [--failed N]

@@ -5,31 +5,34 @@ import { delimiter, join, resolve } from 'node:path'
 /** The command and the description of each tool. npm puts node_modules/.bin on the PATH. */
 const tools = {
   audit: [
-    'tsx scripts/dependencies/audit.ts',
+    'node scripts/dependencies/audit.ts',
     'run npm audit on the packages that ship, bundled ones included',
   ],
-  'aws:check': ['tsx scripts/aws/aws-check.ts', 'apply the AWS module to moto, and run Martillo on it'],
-  'bench:report': ['tsx bench/performance/main.ts', 'regenerate the performance page from bench/results'],
-  'client:package': ['tsx scripts/build/client-package.ts', 'pack the JavaScript client as martillo-client'],
+  'aws:check': ['node scripts/aws/aws-check.ts', 'apply the AWS module to moto, and run Martillo on it'],
+  'bench:report': ['node bench/performance/main.ts', 'regenerate the performance page from bench/results'],
+  'client:package': ['node scripts/build/client-package.ts', 'pack the JavaScript client as martillo-client'],
   docs: ['vitepress build docs', 'build the documentation site'],
-  'docs:pictures': ['tsx scripts/web/docs-pictures.ts', 'retake the screenshots in docs/pictures'],
+  'docs:pictures': ['node scripts/web/docs-pictures.ts', 'retake the screenshots in docs/pictures'],
   documents: [
-    'tsx scripts/documents/documents.ts',
+    'node scripts/documents/documents.ts',
     'regenerate the API schemas, and the settings and metrics pages',
   ],
-  download: ['tsx scripts/download/download.ts', 'build the download that includes Node'],
+  download: ['node scripts/download/download.ts', 'build the download that includes Node'],
   'exchange:fuzz': [
-    'node scripts/build/bundled.mjs scripts/exchange/exchange-fuzz.ts',
+    'node scripts/exchange/exchange-fuzz.ts',
     'compare the order book with its reference model',
   ],
-  experiments: ['tsx bench/experiments/main.ts', 'measure how consumers and servers scale'],
+  experiments: ['node bench/experiments/main.ts', 'measure how consumers and servers scale'],
   extras: [
     'npm ci --prefix .ci/extras --no-audit --no-fund',
     'install buf, protoc-gen-es and DuckDB, which a few checks need',
   ],
   format: ['biome check --write .', 'format the code and apply safe lint fixes'],
-  'interface:fuzz': ['tsx scripts/fuzz/interface-fuzz.ts', 'check the HTTP API against its OpenAPI document'],
-  jmeter: ['tsx scripts/aws/jmeter.ts', 'run the JMeter plan against a local cluster'],
+  'interface:fuzz': [
+    'node scripts/fuzz/interface-fuzz.ts',
+    'check the HTTP API against its OpenAPI document',
+  ],
+  jmeter: ['node scripts/aws/jmeter.ts', 'run the JMeter plan against a local cluster'],
   lock: [
     'node scripts/dependencies/complete-lock.mjs',
     'check and complete package-lock.json after npm install',
@@ -39,32 +42,32 @@ const tools = {
     'download the Pulsar broker for tests (needs Maven 3.10 and Java 25)',
   ],
   'release:keep': [
-    'tsx scripts/release/release-keep.ts',
+    'node scripts/release/release-keep.ts',
     'keep this build as a fixture for upgrade tests, or cut a release',
   ],
   'schemas:check': [
-    'tsx scripts/release/schemas-check.ts',
+    'node scripts/release/schemas-check.ts',
     'check the Protobuf schemas for breaking changes',
   ],
   'schemas:generate': [
-    'tsx scripts/release/schemas-check.ts --generate',
+    'node scripts/release/schemas-check.ts --generate',
     'generate the code of the Protobuf schemas, and check them',
   ],
   'sqs:conformance': [
-    'tsx scripts/aws/sqs-conformance.ts',
+    'node scripts/aws/sqs-conformance.ts',
     'check an SQS endpoint for the behaviour that Martillo needs',
   ],
   unused: ['knip', 'find unused files, exports and packages'],
   'uws:check': [
-    'tsx scripts/download/uws-check-command.ts',
+    'node scripts/download/uws-check-command.ts',
     "compare the binaries of uWebSockets.js with the author's",
   ],
-  'web:demo': ['tsx scripts/web/web-demo.ts', 'run a server with sample data for work on the pages'],
-  'web:hot': ['tsx scripts/web/web-hot.ts', 'measure a lot page under a stream of bids'],
-  'web:lighthouse': ['tsx scripts/web/web-lighthouse.ts', 'run Lighthouse on the pages'],
-  'web:scroll': ['tsx scripts/web/web-scroll.ts', 'measure scrolling in a large catalogue'],
-  'web:shots': ['tsx scripts/web/web-shots.ts', 'take a screenshot of every page'],
-  'web:size': ['tsx scripts/web/web-size.ts', 'measure the first load'],
+  'web:demo': ['node scripts/web/web-demo.ts', 'run a server with sample data for work on the pages'],
+  'web:hot': ['node scripts/web/web-hot.ts', 'measure a lot page under a stream of bids'],
+  'web:lighthouse': ['node scripts/web/web-lighthouse.ts', 'run Lighthouse on the pages'],
+  'web:scroll': ['node scripts/web/web-scroll.ts', 'measure scrolling in a large catalogue'],
+  'web:shots': ['node scripts/web/web-shots.ts', 'take a screenshot of every page'],
+  'web:size': ['node scripts/web/web-size.ts', 'measure the first load'],
 }
 
 /** Large packages that one tool needs. They are installed when it runs, and not by `npm ci`. */

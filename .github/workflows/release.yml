@@ -114,7 +114,7 @@ jobs:
           echo "BUILT=$(docker inspect --format '{{index .RepoDigests 0}}' "$IMAGE:$GITHUB_REF_NAME")" >> "$GITHUB_ENV"
       - name: Certify
         run: |
-          npx tsx scripts/promote.ts certify dev "$BUILT" --by "$GITHUB_ACTOR" --passed "$PASSED" \
+          node scripts/promote.ts certify dev "$BUILT" --by "$GITHUB_ACTOR" --passed "$PASSED" \
             --run "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/actions/runs/$GITHUB_RUN_ID"
           git config user.name "$GITHUB_ACTOR"
           git config user.email "$GITHUB_ACTOR@users.noreply.github.com"
@@ -242,7 +242,7 @@ jobs:
           node-version-file: .nvmrc
           cache: npm
       - run: npm ci
-      - run: npx tsx scripts/promote.ts "$FROM" "$TO" --by "$GITHUB_ACTOR" --reason "$REASON"
+      - run: node scripts/promote.ts "$FROM" "$TO" --by "$GITHUB_ACTOR" --reason "$REASON"
       - run: npm run --silent k8s:check
       - run: |
           git config user.name "$GITHUB_ACTOR"

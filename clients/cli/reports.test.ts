@@ -261,7 +261,7 @@ describe('martillo reports', () => {
     const main = `import { run } from './clients/cli/index.ts'
       const { env, stderr, stdout } = process
       process.exit(await run(${argv}, { env, stderr, stdout, signal: new AbortController().signal }, '1'))`
-    await promisify(execFile)(process.execPath, ['--import', 'tsx', '--input-type=module', '--eval', main], {
+    await promisify(execFile)(process.execPath, ['--input-type=module', '--eval', main], {
       cwd: copy,
       env: env(),
     })

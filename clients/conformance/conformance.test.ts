@@ -12,7 +12,7 @@ const pathOf = (path: string): string => fileURLToPath(new URL(path, import.meta
 const sdks = [
   {
     name: 'clients/core',
-    command: [process.execPath, pathOf('../../node_modules/tsx/dist/cli.mjs'), pathOf('core-driver.ts')],
+    command: [process.execPath, pathOf('core-driver.ts')],
     isHere: true,
   },
   {

@@ -50,9 +50,7 @@ export async function runCluster(options: ClusterOptions, shell: Shell): Promise
   const front = await openFront(port, options.members ? ports.memberServers : ports.servers)
   const queue = options.members || io.env['SQS_QUEUE_URL'] ? undefined : await startEmulator()
   const isSource = options.source === true || import.meta.url.endsWith('.ts')
-  const command = isSource
-    ? ['--import', 'tsx', join(packageDir, 'cmd/main.ts')]
-    : [join(packageDir, 'dist/main.js')]
+  const command = [join(packageDir, isSource ? 'cmd/main.ts' : 'dist/main.js')]
   const shared = { data, ports, url: front.url, command, env: { ...io.env, ...queue?.env } }
   const deployment = options.members
     ? new LocalMembers(shared, io)

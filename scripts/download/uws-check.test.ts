@@ -43,7 +43,7 @@ it('the command fails on a binary that differs', () => {
     '--originals',
     join(folder, 'author'),
   ]
-  const ran = spawnSync(process.execPath, ['--import', 'tsx', ...args], { cwd: root, encoding: 'utf8' })
+  const ran = spawnSync(process.execPath, [...args], { cwd: root, encoding: 'utf8' })
   expect(ran).toMatchObject({ status: 1, stderr: expect.stringMatching(/win32-x64-24.uws.node differs/) })
 })
 

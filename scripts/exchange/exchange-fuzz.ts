@@ -9,7 +9,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { availableParallelism } from 'node:os'
-import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { Random } from '../../lib/runtime/random.ts'
 import { ExchangePair } from '../../state-cluster/machine/fuzz/exchange-pair.ts'
@@ -67,11 +66,8 @@ function shared({ commands, seed }: Task, workers: number): readonly Task[] {
 }
 
 async function inProcesses(tasks: readonly Task[]): Promise<boolean> {
-  // This code runs from a bundle in a folder directly below the project's root.
-  const bundled = fileURLToPath(new URL('../scripts/build/bundled.mjs', import.meta.url))
-  const script = fileURLToPath(new URL('../scripts/exchange/exchange-fuzz.ts', import.meta.url))
   const codes = tasks.map(async ({ commands, seed }) => {
-    const args = [bundled, script, '--commands', `${commands}`, '--seed', `${seed}`, '--workers', '1']
+    const args = [import.meta.filename, '--commands', `${commands}`, '--seed', `${seed}`, '--workers', '1']
     const child = spawn(process.execPath, args, { stdio: ['ignore', 'inherit', 'inherit'] })
     const [code] = (await once(child, 'exit')) as [number | null]
     return code

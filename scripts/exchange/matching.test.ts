@@ -17,7 +17,7 @@ const isThere = existsSync(join(shared, 'hashes.txt'))
 function matching(...args: readonly string[]): { status: number | null; out: string; err: string } {
   const { status, stderr, stdout } = spawnSync(
     process.execPath,
-    [join(root, 'scripts/build/bundled.mjs'), 'scripts/exchange/matching.ts', ...args],
+    [join(root, 'scripts/exchange/matching.ts'), ...args],
     { encoding: 'utf8' },
   )
   return { status, out: stdout, err: stderr }

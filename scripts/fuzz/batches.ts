@@ -5,10 +5,9 @@
  * JIT-compiled. Records are reported in batch order. The workers exit with this process.
  */
 import { fork } from 'node:child_process'
-import { fileURLToPath } from 'node:url'
+import { join } from 'node:path'
 
-/** This file runs in a bundle, which scripts/build/bundled.mjs writes to a folder directly below the root. */
-const root = fileURLToPath(new URL('..', import.meta.url))
+const root = join(import.meta.dirname, '../..')
 const workerFlag = '--batch-worker'
 /**
  * Runs create a lot of short-lived garbage. GC is single-threaded because the other CPUs have their own
@@ -40,7 +39,7 @@ export async function runBatches({ script, batches, workers, onRecord }: BatchOp
   let reported = 0
   const work = (): Promise<void> =>
     new Promise((resolve, reject) => {
-      const child = fork('scripts/build/bundled.mjs', [script, workerFlag], {
+      const child = fork(script, [workerFlag], {
         cwd: root,
         execArgv: workerNodeFlags,
       })

@@ -24,11 +24,9 @@ function run(
   script: string,
   ...args: readonly string[]
 ): { status: number | null; out: string; err: string } {
-  const { status, stdout, stderr } = spawnSync(
-    process.execPath,
-    ['--import', 'tsx', join(scripts, script), ...args],
-    { encoding: 'utf8' },
-  )
+  const { status, stdout, stderr } = spawnSync(process.execPath, [join(scripts, script), ...args], {
+    encoding: 'utf8',
+  })
   return { status, out: stdout, err: stderr }
 }
 

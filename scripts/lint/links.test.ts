@@ -157,7 +157,7 @@ function verbsOfMartillo(): Map<string, readonly string[]> {
     ]
     Command.prototype.parseAsync = async function () { console.log(JSON.stringify(dump(this, ''))) }
     await import('./cmd/main.ts')`
-  const args = ['--import', 'tsx', '--input-type=module', '--eval', source]
+  const args = ['--input-type=module', '--eval', source]
   const { stdout, stderr } = spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' })
   expect(stderr).toBe('')
   return new Map(JSON.parse(stdout) as [string, string[]][])

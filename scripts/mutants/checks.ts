@@ -42,7 +42,7 @@ function nearestTests(root: string, file: string): readonly string[] {
 
 /** The checks of one file, the quickest first. */
 export function checksOf(root: string, file: string): readonly Check[] {
-  const driver = ['scripts/build/bundled.mjs', 'scripts/fuzz/raft-fuzz.ts']
+  const driver = ['scripts/fuzz/raft-fuzz.ts']
   // Only what the changed file can reach is checked again.
   const incremental = ['--incremental', '--tsBuildInfoFile', 'types.tsbuildinfo']
   return [
@@ -52,7 +52,7 @@ export function checksOf(root: string, file: string): readonly Check[] {
     { name: 'driver, long', args: [...driver, '--seed', '2', '--steps', '150000'] },
     {
       name: 'simulator',
-      args: ['scripts/build/bundled.mjs', 'scripts/fuzz/sim.ts', '--seeds', '3', '--minutes', '1'],
+      args: ['scripts/fuzz/sim.ts', '--seeds', '3', '--minutes', '1'],
     },
     { name: 'unit tests', tests: ['state-cluster/raft', 'state-cluster/replica', 'state-cluster/storage'] },
   ]
@@ -96,7 +96,7 @@ export class Checker {
   }
 
   #ask(request: TestRequest, timeoutMs: number): Promise<Outcome> {
-    this.#server ??= this.#spawn(['--import', 'tsx', 'scripts/mutants/test-server.ts'])
+    this.#server ??= this.#spawn(['scripts/mutants/test-server.ts'])
     const server = this.#server
     return new Promise((resolve) => {
       const end = (outcome: Outcome, isOver: boolean): void => {

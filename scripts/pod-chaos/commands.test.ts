@@ -36,15 +36,11 @@ function run(script: string, args: readonly string[], replies: Record<string, st
       },
     )
 
-  const { status, stderr } = spawnSync(
-    process.execPath,
-    ['--import', 'tsx', `scripts/k8s/${script}.ts`, ...args],
-    {
-      cwd: root,
-      env: { PATH: folder },
-      encoding: 'utf8',
-    },
-  )
+  const { status, stderr } = spawnSync(process.execPath, [`scripts/k8s/${script}.ts`, ...args], {
+    cwd: root,
+    env: { PATH: folder },
+    encoding: 'utf8',
+  })
   const calls = readFileSync(log, 'utf8')
     .split('\n')
     .filter((call) => call !== '' && !call.endsWith('--help'))

@@ -18,7 +18,6 @@ import { listFiles, listShortenedFiles } from './test-suites.mjs'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const bin = (path) => join('node_modules', path)
-const tsx = bin('tsx/dist/cli.mjs')
 /** The exit code of a step that cannot run on this machine. */
 const skippedCode = 77
 const projects = ['--project', 'unit', '--project', 'e2e']
@@ -33,7 +32,7 @@ const steps = {
   types: { isCheck: true, node: ['scripts/lint/types.mjs'] },
   lint: { isCheck: true, node: [bin('@biomejs/biome/bin/biome'), 'check', '--error-on-warnings', '.'] },
   unused: { isCheck: true, node: [bin('knip/bin/knip.js'), '--cache'] },
-  spec: { isCheck: true, node: [tsx, 'scripts/lint/spec-check.ts'] },
+  spec: { isCheck: true, node: ['scripts/lint/spec-check.ts'] },
   source: { isCheck: true, vitest: ['--project', 'unit', '--no-isolate', ...listFiles('source')] },
   'unit-shared': { vitest: ['--project', 'unit', '--no-isolate', ...listFiles('unit-shared')] },
   unit: { vitest: ['--project', 'unit', extraWorker, ...listFiles('unit')] },
@@ -42,7 +41,7 @@ const steps = {
   'slow-shared': { vitest: [...projects, '--no-isolate', twoExtraWorkers, ...listFiles('slow-shared')] },
   slow: { vitest: [...projects, extraWorker, ...listFiles('slow')] },
   peers: { vitest: [...projects, ...listFiles('peers'), ...listShortenedFiles()], env: { TEST_LONG: '1' } },
-  schemathesis: { node: [tsx, 'scripts/fuzz/interface-fuzz.ts', '--examples', '5'] },
+  schemathesis: { node: ['scripts/fuzz/interface-fuzz.ts', '--examples', '5'] },
 }
 const quickSteps = ['build', 'unit-shared', 'unit', 'smoke']
 const checkSteps = Object.keys(steps).filter((name) => steps[name].isCheck)

@@ -297,7 +297,7 @@ const biddingProgram = `
 /** Runs bidders in another process, kills it after `count` replies, notes them; gives the next free number. */
 function runAndKill(from: number, count: number, acknowledged: Map<number, Reply>): Promise<number> {
   return new Promise((resolve, reject) => {
-    const args = ['--import', 'tsx', '--input-type=module', '-e', biddingProgram, dataDir, String(from)]
+    const args = ['--input-type=module', '-e', biddingProgram, dataDir, String(from)]
     const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] })
     children.push(child)
     let text = ''

@@ -176,7 +176,7 @@ describe('a data file', () => {
           console.log(error.code)
         }
       }`
-    const args = ['--import', 'tsx', '--input-type=module', '-e', script, JSON.stringify(folders)]
+    const args = ['--input-type=module', '-e', script, JSON.stringify(folders)]
     const { status, signal, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' })
     expect({ status, signal, stderr }).toEqual({ status: 0, signal: null, stderr: '' })
     const lines = stdout.trim().split('\n')

@@ -32,7 +32,7 @@ afterEach(async () => {
 
 /** Starts a process that takes the folder; resolves with it and the first line that it prints. */
 function start(where: string, useSocket: boolean): Promise<{ child: ChildProcess; line: string }> {
-  const args = ['--import', 'tsx', '--input-type=module', '-e', holderProgram, where, String(useSocket)]
+  const args = ['--input-type=module', '-e', holderProgram, where, String(useSocket)]
   const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] })
   children.push(child)
   return new Promise((resolve, reject) => {

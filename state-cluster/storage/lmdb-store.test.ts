@@ -46,7 +46,7 @@ const fillDisk = (folder: string): Promise<string> => {
     }`
   // The kernel refuses to let a file grow beyond the limit (in blocks of 512 bytes), as it would a full disk.
   const command = `trap '' XFSZ; ulimit -f 1024; exec "$@"`
-  const node = [process.execPath, '--import', 'tsx', '--input-type=module', '-e', program]
+  const node = [process.execPath, '--input-type=module', '-e', program]
   return new Promise((resolve) => {
     const child = spawn('sh', ['-c', command, 'sh', ...node], { stdio: ['ignore', 'pipe', 'ignore'] })
     let text = ''
@@ -214,7 +214,7 @@ describe('LMDB', () => {
 /** Runs a program that counts on its standard output, kills it at `count`; gives the last count it printed. */
 function runAndKill(program: string, count: number): Promise<number> {
   return new Promise((resolve, reject) => {
-    const child = execFile(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', program])
+    const child = execFile(process.execPath, ['--input-type=module', '-e', program])
     let printed = 0
     let text = ''
     child.stdout?.on('data', (chunk: string) => {

@@ -26,7 +26,7 @@ test.runIf(hasChromium())(
 
     const setting: Setting = { ...size, url, saleId, operatorToken: '', sources: root, version: 'current' }
     const file = fileURLToPath(new URL('../../bench/room/guests.ts', import.meta.url))
-    const [guests] = await Child.start(file, [JSON.stringify(setting)], ['--import', 'tsx'])
+    const [guests] = await Child.start(file, [JSON.stringify(setting)])
     onTestFinished(() => guests.stop())
     const phases = [await guests.ask<Traffic>('seating'), await guests.ask<Traffic>('lastMinute')]
     const played = phases.flatMap(({ frameKinds, requests }) => Object.keys({ ...frameKinds, ...requests }))

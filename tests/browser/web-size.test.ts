@@ -5,7 +5,7 @@ import { builtMain, root } from '../support/processes.ts'
 
 test('CLIENT42 the lot page comes with at most 100 kB, beside fonts and pictures', () => {
   builtMain()
-  const args = ['--import', 'tsx', 'scripts/web/web-size.ts']
+  const args = ['scripts/web/web-size.ts']
   const { status, stdout } = spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' })
   expect(status, stdout).toBe(0)
   expect(stdout).toMatch(/before a bid, at most 100 kB/)

@@ -97,7 +97,7 @@ describe.runIf(canRun)('three members', () => {
     const ports = services.map((url) => Number(new URL(url).port))
     const bridge = network.addressOf('test')
     ends.push(await relayPorts(bridge, '127.0.0.1', ports))
-    const relay = ['--import', 'tsx', portRelayProgram, '127.0.0.1', bridge, ...ports.map(String)]
+    const relay = [portRelayProgram, '127.0.0.1', bridge, ...ports.map(String)]
     await Promise.all(machines.map((name) => runOn(name, 'relay', relay)))
   }, 900_000)
   afterAll(async () => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { loadSimulator } from './testing/bundled.ts'
+import { loadSimulator } from './testing/load-simulator.ts'
 
-const { play } = await loadSimulator()
+const { play } = loadSimulator()
 
 test('LONG1 every lot closes in the end, after blackouts of minutes, hours and days', async () => {
   const { counts, violation } = await play({ seed: 2, minutes: 1, hasBlackouts: true })

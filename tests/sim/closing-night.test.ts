@@ -1,9 +1,9 @@
 /** When lots close, in situations with exact times. A reader of docs/internals/fair-closes.md should arrive at the same answers. */
 import { describe, expect, test } from 'vitest'
 import type { Catalogue, ClosingNight } from './closing-night.ts'
-import { loadSimulator } from './testing/bundled.ts'
+import { loadSimulator } from './testing/load-simulator.ts'
 
-const simulator = await loadSimulator()
+const simulator = loadSimulator()
 
 interface Situation extends Catalogue {
   readonly act: (night: ClosingNight) => Promise<void>

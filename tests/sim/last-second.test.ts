@@ -1,9 +1,9 @@
 import { range } from 'es-toolkit'
 import { expect, test } from 'vitest'
 import { planLastSecond, seedsPerMoment } from './last-second.ts'
-import { loadSimulator } from './testing/bundled.ts'
+import { loadSimulator } from './testing/load-simulator.ts'
 
-const { play } = await loadSimulator()
+const { play } = loadSimulator()
 
 // The first moment is the hardest: the failure comes just before the last bids. `npm run sim -- --last-second` tries the others.
 const plans = range(seedsPerMoment).map((seed) => ({ ...planLastSecond(seed), seed }))

@@ -6,10 +6,10 @@ import { type Hunt, hunt, huntSeedsMax, isCaught } from './hunt.ts'
 import { drawOptions, faultNames } from './options.ts'
 import type { Plant } from './planted.ts'
 import type { RunResult } from './run.ts'
-import { loadSimulator } from './testing/bundled.ts'
+import { loadSimulator } from './testing/load-simulator.ts'
 import { judge } from './testing/outside-checker.ts'
 
-const { again, plantNamed, plants, play } = await loadSimulator()
+const { again, plantNamed, plants, play } = loadSimulator()
 
 /** The first seed that finds an injected bug, where that is not 1. A stale entry only costs time. */
 const knownSeeds: Readonly<Record<string, number>> = {

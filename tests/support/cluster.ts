@@ -187,7 +187,7 @@ export class TestCluster {
     const listens = ['--host', address, '--port', String(port)]
     const argv =
       verb.length === 0
-        ? ['--import', 'tsx', queueProcess, String(port)]
+        ? [queueProcess, String(port)]
         : [
             this.#options.mainOf?.(name) ?? builtMain(),
             ...verb,

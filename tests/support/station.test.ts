@@ -30,7 +30,7 @@ function isAlive(pid: number): boolean {
 
 test('SIGTERM to who started a station ends the station', async () => {
   const folder = temporaryFolder()
-  const args = ['--import', 'tsx', '--input-type=module', '--eval', source]
+  const args = ['--input-type=module', '--eval', source]
   const env = { ...process.env, LOG_FILE: join(folder, 'log') }
   const parent = spawn(process.execPath, args, { cwd: root, env, stdio: ['ignore', 'pipe', 'pipe'] })
   const output = collect(parent)

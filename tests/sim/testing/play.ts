@@ -2,7 +2,7 @@
 import { type RunRequest, type RunResult, run } from '../run.ts'
 import { settlePromises } from '../settle-promises.ts'
 
-// A bundle of this file needs its own copy of everything that uses or wraps its classes.
+// The test needs the copy that Node loads of everything that uses or wraps these classes.
 export { ClosingNight, parseTime } from '../closing-night.ts'
 export { plantNamed, plants } from '../planted.ts'
 
