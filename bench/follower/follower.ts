@@ -59,7 +59,7 @@ async function bundle(sources: string, outfile: string): Promise<string> {
     packages: 'external',
     platform: 'node',
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     outfile,
   })
   return outfile

@@ -116,7 +116,7 @@ export interface ConnectOptions
    * create the session while it renders, and need not close it. Default: false.
    */
   readonly lazy?: boolean
-  /** Default: the platform's. On Node 20, the package `martillo-client` needs the class from `ws`. */
+  /** Default: the platform's. */
   readonly WebSocket?: WebSocketClass
 }
 

@@ -88,7 +88,7 @@ function buildForNode(outDir, input, output) {
     define: { 'process.env.WS_NO_BUFFER_UTIL': 'true', 'process.env.WS_NO_UTF_8_VALIDATE': 'true' },
     build: {
       ssr: true,
-      target: 'node20.19',
+      target: 'node26',
       outDir,
       emptyOutDir: false,
       rolldownOptions: { input, output: { ...output, polyfillRequire: false } },

@@ -45,7 +45,7 @@ describe('CLIENT30 the package of the client', () => {
     const archive = readFileSync(packed(own, folder))
     const judged = await checkPackage(createPackageFromTarballData(new Uint8Array(archive)))
     const problems = judged.types === false ? [{ kind: 'NoTypes' }] : judged.problems
-    // This is harmless, because Node 20.19 and later can `require` an ES module.
+    // This is harmless, because Node can `require` an ES module.
     expect(problems.filter(({ kind }) => kind !== 'CJSResolvesToESM')).toEqual([])
   })
 

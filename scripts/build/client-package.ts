@@ -43,7 +43,7 @@ function manifest(): object {
     license: own.license,
     keywords: ['auction', 'bidding', 'realtime', 'websocket'],
     type: 'module',
-    engines: { node: '>=20.19.0' },
+    engines: { node: '>=26' },
     sideEffects: false,
     main: './index.js',
     types: './types/clients/core/index.d.ts',

@@ -12,6 +12,7 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, lstatSync, mkdirSync, realpathSync, unlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import '../../cmd/require-node.mjs'
 
 const root = realpathSync(fileURLToPath(new URL('../..', import.meta.url)))
 const { env } = process
