@@ -2,7 +2,7 @@
 #   docker build -t martillo .
 #   docker run -p 8080:8080 -v martillo:/data martillo
 #   docker run -p 8080:8080 -p 7400:7400 -v martillo:/data martillo start --member-address HOST:7400 --join INVITATION
-# BASE needs glibc 2.38 (uWebSockets.js) and Node 24.6 or later (--max-old-space-size-percentage in k8s/).
+# BASE needs Node 26, and a glibc on which uWebSockets.js loads (docs/internals/dependencies.md).
 # A release build gives its digest:
 #   docker build --build-arg BASE=node:26-trixie-slim@sha256:… .
 ARG BASE=node:26-trixie-slim

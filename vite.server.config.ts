@@ -12,15 +12,7 @@ import { defineConfig } from 'vite'
  * These locate native code or data files relative to their own path. `pg-native` is an optional import of
  * `pg` and is not installed.
  */
-export const outside = [
-  'lmdb',
-  'msgpackr',
-  'msgpackr-extract',
-  'uws-node20',
-  'uws-node22',
-  'pg-native',
-  'sharp',
-]
+export const outside = ['lmdb', 'msgpackr', 'msgpackr-extract', '@uwsjs/core', 'pg-native', 'sharp']
 
 /** fontkit's Unicode tables. The module for Node reads them from a file, but this one has them inline and can be bundled. */
 const unicodeTables = fileURLToPath(
@@ -33,8 +25,7 @@ export default defineConfig({
   ssr: { noExternal: true, external: outside },
   build: {
     ssr: true,
-    // The oldest supported Node.js.
-    target: 'node20.19',
+    target: 'node26',
     minify: false,
     license: { fileName: 'packages.json' },
     sourcemap: true,

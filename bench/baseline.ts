@@ -1,8 +1,9 @@
 /** Finds the build with which the current one is compared. A baseline is a release's version, or the folder of a built checkout. */
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, rmSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { uwsCopy } from '../scripts/build/uws-copy.ts'
 import { builtMain, removeFolder, root, temporaryFolder } from '../tests/support/processes.ts'
 import { keptReleases, type Release, releasesFolder, unpackRelease } from '../tests/support/releases.ts'
 
@@ -36,7 +37,21 @@ function findRelease(version: string): Release {
 function findCheckout(folder: string): Build | undefined {
   const sources = resolve(folder)
   const main = join(sources, 'dist/main.js')
-  return existsSync(main) ? { version: 'baseline', main, sources } : undefined
+  if (!existsSync(main)) return undefined
+
+  const theirs = findTransport(main)
+  const ours = findTransport(builtMain())
+  if (theirs !== ours)
+    throw new Error(
+      `${folder} serves with ${theirs}, and this build with ${ours}: set MARTILLO_SERVER_CARRIER=node`,
+    )
+  return { version: 'baseline', main, sources }
+}
+
+/** Asks a build which HTTP transport it gets here. The transports' costs differ by more than most changes do. */
+function findTransport(main: string): string {
+  const { stdout } = spawnSync(process.execPath, [main, 'doctor', '--json'], { encoding: 'utf8' })
+  return stdout.includes('"uWebSockets.js"') ? 'uWebSockets.js' : "Node's transport"
 }
 
 export async function withServer<Result>(
@@ -69,7 +84,8 @@ export function prepareRelease(version: string): Build {
 
   const sources = join(cacheFolder, `${version}-${release.build.slice(0, 8)}`)
   // These links may lead to another checkout.
-  for (const link of ['node_modules', 'dist/fonts']) rmSync(join(sources, link), { force: true })
+  for (const links of ['node_modules', 'dist/node_modules', 'dist/fonts', `dist/${uwsCopy.file}`])
+    rmSync(join(sources, links), { recursive: true, force: true })
   const main = unpackRelease(release, sources)
 
   const commit = git('log', '-1', '--format=%H', '--', join(releasesFolder, version, 'build.br'))

@@ -26,7 +26,13 @@ import type { Drill, DrillReason } from '../lib/runtime/drill.ts'
 import { loggedTraces } from '../lib/runtime/logged-traces.ts'
 import { type Service, type StartService, startServices } from '../lib/runtime/services.ts'
 import type { BackupHealth } from '../protocol/operating/backup.ts'
-import { type OrderDesk, type RunningServer, type ServerOptions, startServer } from '../server/index.ts'
+import {
+  explainNodeCarrier,
+  type OrderDesk,
+  type RunningServer,
+  type ServerOptions,
+  startServer,
+} from '../server/index.ts'
 import {
   createSitePoster,
   isUnlistedPush,
@@ -66,6 +72,7 @@ export const allInOne = defineRole({
         ...(providers && { providers }),
         ...(drill && { drill }),
         ...(config.process.demo && { demo: true }),
+        ...(server.carrier === 'node' && { transport: explainNodeCarrier(config.server.carrier) }),
       },
       stop,
     }

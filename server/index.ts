@@ -14,9 +14,9 @@ export { type MemberAdmin, MemberRefusal } from './engine/deployment/member-rout
 export type { MailProgress } from './engine/jobs/notification-routes.ts'
 export type { NotificationSink } from './engine/jobs/notification-sink.ts'
 export type { ServerLoad, UpgradeWait } from './engine/server-options.ts'
-export { chooseCarrier } from './engine/transport/open-edge.ts'
+export { chooseCarrier, explainNodeCarrier } from './engine/transport/open-edge.ts'
 export { ListenError } from './engine/transport/socket.ts'
-export { EdgeUnavailableError } from './engine/transport/uws.ts'
+export { EdgeUnavailableError } from './engine/transport/uws-library.ts'
 export {
   findChangedAddress,
   findPackedVersion,

@@ -52,7 +52,7 @@ readBlocks(leader, (block) => {
 })
 
 const edge = await openEdge<Session>(
-  { carrier: 'auto', warn: () => undefined },
+  { carrier: 'auto', onSlowCarrier: () => undefined },
   {
     host: '127.0.0.1',
     port: 0,

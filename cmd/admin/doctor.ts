@@ -20,7 +20,13 @@ import { examineProviders } from '../../deployment/process/order-providers.ts'
 import { maskLogins } from '../../lib/runtime/address-logins.ts'
 import { ConfigError, loadConfig } from '../../lib/runtime/config.ts'
 import { connectionSeen } from '../../protocol/http/page-answers.ts'
-import { checkDiskSpace, chooseCarrier, EdgeUnavailableError, serverSection } from '../../server/index.ts'
+import {
+  checkDiskSpace,
+  chooseCarrier,
+  EdgeUnavailableError,
+  explainNodeCarrier,
+  serverSection,
+} from '../../server/index.ts'
 import { knownVariables, roles } from '../roles.ts'
 import { nameCommand } from '../wiring/command-name.ts'
 import { checkOpenFiles } from './doctor-files.ts'
@@ -50,27 +56,18 @@ const answerMsMax = 5_000
 /** The header `Date` has whole seconds. */
 const clockOffMsMax = 2_000
 
-const nodeVersionMin = [20, 19] as const
-
-function nodeFinding(version: string): Finding {
-  const [major = 0, minor = 0] = version.split('.').map(Number)
-  const isOld = major < nodeVersionMin[0] || (major === nodeVersionMin[0] && minor < nodeVersionMin[1])
-  const text = isOld ? `${version} is too old: install 20.19 or later` : version
-  return { name: 'Node.js', state: isOld ? 'fault' : 'well', text }
-}
-
 /** Names the transport that a server gets with this Node and these settings. */
-async function transportFindings({ io }: Shell): Promise<readonly Finding[]> {
+function transportFindings({ io }: Shell): readonly Finding[] {
   const name = 'transport'
   const { env, is } = serverSection.settings.carrier
   const carrier = is.safeParse(io.env[env] || undefined).data
   // The check of the settings reports an invalid value.
   if (carrier === undefined) return []
   try {
-    const chosen = await chooseCarrier({ carrier })
-    if ('native' in chosen) return [{ name, state: 'well', text: 'uWebSockets.js' }]
-    const why = carrier === 'node' ? `${env} selects it` : 'uWebSockets.js does not load here'
-    return [{ name, state: 'well', text: `Node's own HTTP server, which needs more CPU, because ${why}` }]
+    const chosen = chooseCarrier({ carrier })
+    return [
+      { name, state: 'well', text: 'native' in chosen ? 'uWebSockets.js' : explainNodeCarrier(carrier) },
+    ]
   } catch (error) {
     if (!(error instanceof EdgeUnavailableError)) throw error
     return [{ name, state: 'fault', text: error.message }]
@@ -238,8 +235,8 @@ export async function examine(options: DoctorOptions, shell: Shell): Promise<voi
     options.data ?? (env['MARTILLO_DATA_DIR'] || String(serverSection.settings.dataDir.is.parse(undefined)))
   const house = (url ?? urlDefault).replace(/\/+$/, '')
   const local: readonly Finding[] = [
-    nodeFinding(process.versions.node),
-    ...(await transportFindings(shell)),
+    { name: 'Node.js', state: 'well', text: process.versions.node },
+    ...transportFindings(shell),
     await settingsFinding(shell),
     ...(await orderFindings(shell, folder)),
     ...diskFindings(folder),

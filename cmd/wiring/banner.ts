@@ -60,6 +60,7 @@ export function formatBanner({
   providers,
   publicUrl,
   signIn,
+  transport,
   url: ownUrl,
 }: RoleFacts): string {
   const url = String(publicUrl ?? ownUrl)
@@ -87,12 +88,13 @@ export function formatBanner({
   const drillMode = drill === undefined ? '' : `${notice}\n\n`
   const members =
     member === undefined ? '' : `This is ${member}. See the others with ${martillo} member list${target}\n`
+  const slowTransport = transport === undefined ? '' : `Transport: ${transport}.\n`
   return `
 Martillo is open at ${url}
 
 ${demo ? inviteToTour(commands) : listFirstSteps(commands)}
 
-${drillMode}${members}${orders}${demo ? 'This is a demo. Its data' : 'Data'} is stored in ${folder}. Press Ctrl-C to stop.
+${drillMode}${members}${orders}${slowTransport}${demo ? 'This is a demo. Its data' : 'Data'} is stored in ${folder}. Press Ctrl-C to stop.
 
 `
 }

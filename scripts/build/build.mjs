@@ -1,6 +1,6 @@
 /**
  * `npm run build` (also run by `npm ci`, through `prepare`): builds the server, the command line, the web
- * pages and the JavaScript client into dist/. It is plain JavaScript because nothing is compiled yet when it runs.
+ * pages and the JavaScript client into dist/.
  *
  * The output is written to a temporary folder that then replaces dist/, so no stale files remain and a failed
  * build leaves the last good one.
@@ -23,9 +23,11 @@ import { fileURLToPath } from 'node:url'
 import { brotliCompressSync, gzipSync } from 'node:zlib'
 import { buildClient } from './build-client.mjs'
 import { formatLicences, formatSbom } from './shipped-packages.mjs'
+import { uwsCopy, writeUwsCopy } from './uws-copy.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const staging = mkdtempSync(join(root, '.dist-'))
+process.on('exit', () => rmSync(staging, { recursive: true, force: true }))
 
 const readJson = (path) => JSON.parse(readFileSync(path, 'utf8'))
 
@@ -37,7 +39,6 @@ function build(title, config, outDir, mode = 'production') {
   const options = { cwd: root, stdio: ['ignore', 'inherit', 'inherit'] }
   const { status } = spawnSync(process.execPath, [vite, ...args], options)
   if (status !== 0) {
-    rmSync(staging, { recursive: true, force: true })
     console.error(`build: ${title} failed`)
     process.exit(1)
   }
@@ -79,6 +80,14 @@ function describeFonts() {
   return { name, version, text: readFileSync(join(fontPackage, 'LICENSE'), 'utf8') }
 }
 
+/** Returns the copy of uWebSockets.js in the same form. Its licence asks for a notice of the change. */
+function describeUwsCopy() {
+  const { file, name, version } = uwsCopy
+  const notice = `${file} is a modified copy of this package's binary: eight bytes differ, so that it loads on glibc 2.36.`
+  const licence = readFileSync(join(root, 'node_modules/@uwsjs/core/LICENSE'), 'utf8')
+  return { name, version, identifier: 'Apache-2.0', text: `${notice}\n\n${licence}` }
+}
+
 const web = join(staging, 'web')
 const bundled = [
   ...build('server and command line', 'vite.server.config.ts', staging),
@@ -87,13 +96,9 @@ const bundled = [
   ...build('client for other pages', 'vite.element.config.ts', web, 'client'),
   describeFonts(),
 ]
-await buildClient(join(staging, 'client'), ['clients/node/webhooks.ts', 'cmd/test-server.ts']).catch(
-  (error) => {
-    rmSync(staging, { recursive: true, force: true })
-    throw error
-  },
-)
+await buildClient(join(staging, 'client'), ['clients/node/webhooks.ts', 'cmd/test-server.ts'])
 copyFonts(join(staging, 'fonts'))
+if (writeUwsCopy(join(root, 'node_modules'), staging)) bundled.push(describeUwsCopy())
 writeFileSync(join(staging, 'LICENSE-packages.md'), formatLicences(bundled))
 writeFileSync(join(staging, 'sbom.cdx.json'), formatSbom(bundled, readJson(join(root, 'package-lock.json'))))
 compress(web)

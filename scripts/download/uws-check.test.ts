@@ -6,7 +6,7 @@ import { removeFolder, root, temporaryFolder } from '../../tests/support/process
 import { startReceiver } from '../../tests/support/webhook-receiver.ts'
 import { checkUwsBinaries } from './uws-check.ts'
 
-const nested = 'app/node_modules/uws-node22/node_modules/@uwsjs/win32-x64-24'
+const nested = 'app/node_modules/other/node_modules/@uwsjs/win32-x64-24'
 let folder: string
 
 function write(path: string, text: string): void {
@@ -26,7 +26,7 @@ const check = () => checkUwsBinaries(join(folder, 'app'), join(folder, 'author')
 
 beforeEach(() => {
   folder = temporaryFolder()
-  install('app/node_modules/@uwsjs/linux-arm64-20', '20.51.4', 'v20.51.0/uws_linux_arm64_115.node')
+  install('app/node_modules/@uwsjs/linux-arm64-26', '20.69.4', 'v20.69.0/uws_linux_arm64_147.node')
   install(nested, '20.69.0', 'v20.69.0/uws_win32_x64_137.node')
   return () => removeFolder(folder)
 })

@@ -10,7 +10,7 @@ import { dirname, join } from 'node:path'
 export const authorsFiles = 'https://raw.githubusercontent.com/uNetworking/uWebSockets.js'
 
 /** A package is named after Node's major version, and the author's file after its ABI. */
-const abis: Readonly<Record<string, number>> = { 18: 108, 20: 115, 22: 127, 23: 131, 24: 137, 26: 147 }
+const abis: Readonly<Record<string, number>> = { 22: 127, 24: 137, 26: 147 }
 
 const loader = "module.exports = require('./uws.node');"
 const downloadTimeoutMs = 120_000
@@ -23,7 +23,7 @@ const hash = (bytes: Uint8Array): string => createHash('sha256').update(bytes).d
  */
 export async function checkUwsBinaries(folder: string, originals: string): Promise<string[]> {
   const binaries = readdirSync(folder, { recursive: true, encoding: 'utf8' })
-    .filter((path) => /(^|[\\/])(@uwsjs|uws-node\d+)[\\/].*\.node$/.test(path))
+    .filter((path) => /(^|[\\/])@uwsjs[\\/].*\.node$/.test(path))
     .map((path) => join(folder, path))
   if (binaries.length === 0) throw new Error(`${folder} has no binary of uWebSockets.js`)
 

@@ -86,6 +86,27 @@ it.runIf(hasBash)(
   },
 )
 
+it.runIf(hasBash).each([
+  ['apt-get', 'sudo apt-get install libatomic1'],
+  ['dnf', 'sudo dnf install libatomic'],
+  ['pacman', 'install it with your package manager'],
+])('without libatomic, the launcher for Linux says how to install it (%s)', (manager, advice) => {
+  const folder = fakePrograms(manager)
+  mkdirSync(join(folder, 'app'))
+  const failure = 'node: error while loading shared libraries: libatomic.so.1: cannot open shared object file'
+  writeFileSync(join(folder, 'app/node'), `#!/bin/sh\necho '${failure}' >&2\nexit 127\n`, { mode: 0o755 })
+  const launcher = join(folder, 'martillo')
+  writeFileSync(launcher, launchers['linux']?.['martillo'] ?? '', { mode: 0o755 })
+  const run = () => spawnSync(launcher, ['start'], { env: { PATH: folder }, encoding: 'utf8' })
+
+  const { status, stderr } = run()
+  expect(status).toBe(1)
+  expect(stderr.split('\n')).toEqual([expect.stringContaining(advice), ''])
+
+  writeFileSync(join(folder, 'app/node'), '#!/bin/sh\necho "$*"\n')
+  expect(run()).toMatchObject({ status: 0, stdout: `${folder}/app/dist/main.js start\n` })
+})
+
 it.runIf(isGitCheckout)(
   'nothing tells a user to run npx with our name, which anyone could register on npm',
   () => {

@@ -85,7 +85,7 @@ function openPort(
     fault,
   }
   return openEdge<SocketSession>(
-    { carrier: config.carrier, warn: (cost) => logger.warn('slow_carrier', { ...cost }) },
+    { carrier: config.carrier, onSlowCarrier: (reason) => logger.info('slow_carrier', { reason }) },
     {
       host: config.host,
       port: config.port,

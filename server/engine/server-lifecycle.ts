@@ -19,6 +19,7 @@ import type { Tally } from './limits/tally.ts'
 import { type Listener, listen, type Receivers } from './listener.ts'
 import type { LiveUpdates } from './live-updates.ts'
 import type { EngineOptions } from './server-options.ts'
+import type { Edge } from './transport/socket.ts'
 import { sectionSockets } from './ws/sections.ts'
 
 /** Time for the last bytes to be sent before connections are dropped. */
@@ -69,6 +70,10 @@ export class ServerLifecycle {
 
   get url(): string {
     return (this.#listener as Listener).url
+  }
+
+  get carrier(): Edge['carrier'] {
+    return (this.#listener as Listener).edge.carrier
   }
 
   get isDraining(): boolean {
@@ -123,7 +128,7 @@ export class ServerLifecycle {
     logger.info('server_listening', {
       url: this.url,
       serverId: config.serverId,
-      carrier: this.#listener.edge.carrier,
+      carrier: this.carrier,
     })
   }
 

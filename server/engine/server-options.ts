@@ -16,6 +16,7 @@ import type { MemberAdmin } from './deployment/member-routes.ts'
 import type { Notifications } from './jobs/notification-routes.ts'
 import type { NotificationSink } from './jobs/notification-sink.ts'
 import type { ServerUrl } from './server-urls.ts'
+import type { Edge } from './transport/socket.ts'
 
 export interface EngineOptions {
   readonly config: ServerConfig
@@ -77,6 +78,8 @@ export type PastSigners = Omit<EarlierSigners, 'size'> & { readonly size?: numbe
 export interface RunningEngine {
   /** Where clients connect, as `http://127.0.0.1:8080`. */
   readonly url: string
+  /** The HTTP transport that serves them. */
+  readonly carrier: Edge['carrier']
   /**
    * Starts a graceful shutdown: the server reports that it is not ready and sends `drain` to every socket.
    * After the grace period, or when no socket is left, it stops accepting connections and closes the

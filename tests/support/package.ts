@@ -4,6 +4,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'nod
 import { dirname, join } from 'node:path'
 import { expect } from 'vitest'
 import manifest from '../../package.json' with { type: 'json' }
+import { hasUws } from './carriers.ts'
 import { sellToHighestBidder } from './competing-bids.ts'
 import { builtMain, collect, hasTool, listening, root, succeeded } from './processes.ts'
 import { oncePerRun } from './run-folder.ts'
@@ -75,7 +76,9 @@ async function sellLot(command: string, cwd: string): Promise<void> {
   const { exit } = collect(server)
   try {
     const { url } = await listening(server, exit.then(JSON.stringify))
-    expect(await (await fetch(url)).text()).toContain('<script')
+    const page = await fetch(url)
+    expect(await page.text()).toContain('<script')
+    expect(page.headers.has('uwebsockets')).toBe(hasUws)
     const operatorToken = readFileSync(join(cwd, 'data/operator.token'), 'utf8').trim()
     const id = await sellToHighestBidder(operatorToken, url)
     await expect

@@ -22,6 +22,7 @@ import {
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib'
+import { uwsCopy } from '../../scripts/build/uws-copy.ts'
 import { builtMain, filesOf, root } from './processes.ts'
 
 export const releasesFolder = fileURLToPath(new URL('../testdata/releases', import.meta.url))
@@ -166,30 +167,41 @@ export function unpackBuild(build: Build, version: string, folder: string): stri
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'))
   // A build holds only JavaScript, so the fonts of its PDFs come from their package.
   symlinkSync(join(root, 'node_modules/dejavu-fonts-ttf/ttf'), join(folder, 'dist/fonts'))
+  symlinkSync(join(root, 'dist', uwsCopy.file), join(folder, 'dist', uwsCopy.file))
   return join(folder, 'dist/main.js')
 }
 
-/**
- * Unpacks the build of a release fixture. If the installed version of a package that it needs is incompatible with the version
- * it was built with, it gets an alias such as `pdfkit-0.21`. Throws if there is none.
- */
+/** Unpacks the build of a release fixture, with the packages that it needs. */
 export function unpackRelease({ version, packages }: Release, folder: string): string {
   for (const [name, needed] of Object.entries(packages)) {
-    const found = installed(name)
-    if (lineOf(found) === lineOf(needed)) continue
+    const source = findSubstitute(name, needed)
+    if (source === undefined) continue
 
-    const alias = `${name}-${lineOf(needed)}`
-    const source = join(root, 'node_modules', alias)
-    if (!existsSync(source))
-      throw new Error(
-        `release ${version} needs ${name} ${needed}, and ${found} is installed: install the former as ${alias}`,
-      )
     const link = join(folder, 'dist/node_modules', name)
     mkdirSync(dirname(link), { recursive: true })
     symlinkSync(source, link)
   }
   const build: Build = new Map(JSON.parse(readPart(version, 'build').toString('utf8')))
   return unpackBuild(build, version, folder)
+}
+
+/**
+ * Returns the folder that serves a stored build as this package, unless the installed version does. An incompatible
+ * version needs an alias such as `pdfkit-0.21`. Throws if there is none.
+ */
+function findSubstitute(name: string, needed: string): string | undefined {
+  if (name.startsWith('uws-node')) return join(import.meta.dirname, 'uws-alias')
+
+  const found = installed(name)
+  if (lineOf(found) === lineOf(needed)) return undefined
+
+  const alias = `${name}-${lineOf(needed)}`
+  const source = join(root, 'node_modules', alias)
+  if (!existsSync(source))
+    throw new Error(
+      `a release needs ${name} ${needed}, and ${found} is installed: install the former as ${alias}`,
+    )
+  return source
 }
 
 function installed(name: string): string {

@@ -1,10 +1,10 @@
-import { afterEach, expect, test } from 'vitest'
+import { afterEach, expect, test, vi } from 'vitest'
 import { systemClock } from '../../../lib/runtime/clock.ts'
 import { hasUws } from '../../../tests/support/carriers.ts'
 import { TestHouse } from '../../testing/test-server.ts'
 import { type CarrierChoice, openEdge } from './open-edge.ts'
 import type { Edge, EdgeHandlers, EdgeOptions } from './socket.ts'
-import { EdgeUnavailableError } from './uws.ts'
+import { EdgeUnavailableError } from './uws-library.ts'
 
 const options: EdgeOptions = {
   host: '127.0.0.1',
@@ -28,46 +28,43 @@ const handlers: EdgeHandlers<string> = {
   close: () => undefined,
   fault: () => undefined,
 }
-const fails: CarrierChoice['load'] = () =>
-  Promise.reject(new EdgeUnavailableError('uWebSockets.js does not load: GLIBC_2.38 not found'))
+const fails: CarrierChoice['load'] = () => {
+  throw new EdgeUnavailableError('uWebSockets.js does not load: GLIBC_2.38 not found')
+}
 
 let edge: Edge | undefined
 afterEach(() => edge?.close())
 
-test('EDGE1 where uWebSockets.js does not load the other carrier is taken, with a warning of why and of its cost', async () => {
-  const warnings: unknown[] = []
-  const warn = (cost: unknown): void => void warnings.push(cost)
-  edge = await openEdge({ carrier: 'auto', warn, load: fails }, options, handlers)
+test("EDGE1 where uWebSockets.js does not load, Node's transport serves, and the reason is reported", async () => {
+  const onSlowCarrier = vi.fn()
+  edge = await openEdge({ carrier: 'auto', onSlowCarrier, load: fails }, options, handlers)
   expect(edge.carrier).toBe('node')
   expect(await (await fetch(`http://127.0.0.1:${edge.port}/`)).text()).toBe('fine')
-  expect(warnings).toEqual([
-    {
-      reason: 'uWebSockets.js does not load: GLIBC_2.38 not found',
-      cost: expect.stringContaining('CPU time'),
-    },
-  ])
+  expect(onSlowCarrier.mock.calls).toEqual([['uWebSockets.js does not load: GLIBC_2.38 not found']])
 })
 
-test.runIf(hasUws)('EDGE1 where it loads it is taken, without a warning', async () => {
-  const warnings: unknown[] = []
-  edge = await openEdge({ carrier: 'auto', warn: (cost) => warnings.push(cost) }, options, handlers)
+test.runIf(hasUws)('EDGE1 where uWebSockets.js loads, it serves, and nothing is reported', async () => {
+  const onSlowCarrier = vi.fn()
+  edge = await openEdge({ carrier: 'auto', onSlowCarrier }, options, handlers)
   expect(edge.carrier).toBe('uws')
-  expect(warnings).toEqual([])
+  expect(onSlowCarrier).not.toHaveBeenCalled()
 })
 
 test('EDGE1 a carrier that is named is taken or refused, never replaced', async () => {
-  const warn = (): void => undefined
-  await expect(openEdge({ carrier: 'uws', warn, load: fails }, options, handlers)).rejects.toBeInstanceOf(
-    EdgeUnavailableError,
-  )
+  const onSlowCarrier = (): void => undefined
+  await expect(
+    openEdge({ carrier: 'uws', onSlowCarrier, load: fails }, options, handlers),
+  ).rejects.toBeInstanceOf(EdgeUnavailableError)
   const load = (): never => {
     throw new Error('not to be loaded')
   }
-  edge = await openEdge({ carrier: 'node', warn, load }, options, handlers)
+  edge = await openEdge({ carrier: 'node', onSlowCarrier, load }, options, handlers)
   expect(edge.carrier).toBe('node')
   // Any other error must not cause a fallback to the other transport.
-  const broken = (): Promise<never> => Promise.reject(new TypeError('a fault of ours'))
-  await expect(openEdge({ carrier: 'auto', warn, load: broken }, options, handlers)).rejects.toThrow(
+  const broken = (): never => {
+    throw new TypeError('a fault of ours')
+  }
+  await expect(openEdge({ carrier: 'auto', onSlowCarrier, load: broken }, options, handlers)).rejects.toThrow(
     'a fault',
   )
 })
@@ -75,9 +72,12 @@ test('EDGE1 a carrier that is named is taken or refused, never replaced', async 
 test('EDGE1 a server says in one line of its log that the slower carrier is taken, and which it has', async () => {
   const house = await TestHouse.open({ settings: { carrier: 'node' } })
   expect((await house.ask('/up')).status).toBe(200)
-  const warnings = house.logLines.filter((line) => line.includes('slow_carrier'))
-  expect(warnings).toHaveLength(1)
-  expect(JSON.parse(warnings[0] as string)).toMatchObject({ level: 'warn', reason: 'it is set' })
+  const lines = house.logLines.filter((line) => line.includes('slow_carrier'))
+  expect(lines).toHaveLength(1)
+  expect(JSON.parse(lines[0] as string)).toMatchObject({
+    level: 'info',
+    reason: 'MARTILLO_SERVER_CARRIER is node',
+  })
   expect(house.logLines.find((line) => line.includes('server_listening'))).toContain('"carrier":"node"')
   await house.close()
 })

@@ -2,43 +2,41 @@
  * Chooses the transport ("carrier"). The default is uWebSockets.js if it loads, and otherwise `node:http` and
  * `ws`.
  *
- * Using the slower transport always logs a warning. A transport that was chosen explicitly never falls back.
+ * A transport that was chosen explicitly never falls back.
  * Source: docs/internals/spec.md EDGE1.
  */
 import { openNodeEdge } from './node.ts'
 import type { Edge, EdgeHandlers, EdgeOptions } from './socket.ts'
-import { EdgeUnavailableError, loadNative, type Native, openNativeEdge } from './uws.ts'
+import { openNativeEdge } from './uws.ts'
+import { EdgeUnavailableError, loadNative, type Native } from './uws-library.ts'
 
 export type Carrier = 'auto' | 'uws' | 'node'
-
-/** The content of the warning about the slower transport. */
-export interface CarrierCost {
-  readonly reason: string
-  readonly cost: string
-}
 
 export interface CarrierChoice {
   readonly carrier: Carrier
   /** Called when the slower transport is used. */
-  readonly warn: (cost: CarrierCost) => void
+  readonly onSlowCarrier: (reason: string) => void
   /** Replaced by tests. */
-  readonly load?: () => Promise<Native>
+  readonly load?: () => Native
 }
 
-const nodeCost =
-  'using node:http and ws as the transport: messages and requests cost more CPU time than on uWebSockets.js'
+/** Names Node's transport and says why a server with this setting has it, in the words of the start and of `doctor`. */
+export function explainNodeCarrier(setting: Carrier): string {
+  const why = setting === 'node' ? 'MARTILLO_SERVER_CARRIER selects it' : 'uWebSockets.js does not load here'
+  return `Node's own HTTP server, which needs more CPU, because ${why}`
+}
 
-/** Loads uWebSockets.js, or says why it is not used. Rejects with `EdgeUnavailableError` if `uws` was named and does not load. */
-export async function chooseCarrier({
+/** Loads uWebSockets.js, or says why it is not used. Throws `EdgeUnavailableError` if `uws` was named and does not load. */
+export function chooseCarrier({
   carrier,
   load = loadNative,
-}: Omit<CarrierChoice, 'warn'>): Promise<{ readonly native: Native } | CarrierCost> {
-  if (carrier === 'node') return { reason: 'it is set', cost: nodeCost }
+}: Omit<CarrierChoice, 'onSlowCarrier'>): { readonly native: Native } | { readonly reason: string } {
+  if (carrier === 'node') return { reason: 'MARTILLO_SERVER_CARRIER is node' }
   try {
-    return { native: await load() }
+    return { native: load() }
   } catch (error) {
     if (carrier === 'uws' || !(error instanceof EdgeUnavailableError)) throw error
-    return { reason: error.message, cost: nodeCost }
+    return { reason: error.message }
   }
 }
 
@@ -48,8 +46,8 @@ export async function openEdge<SocketSession>(
   options: EdgeOptions,
   handlers: EdgeHandlers<SocketSession>,
 ): Promise<Edge> {
-  const chosen = await chooseCarrier(choice)
+  const chosen = chooseCarrier(choice)
   if ('native' in chosen) return await openNativeEdge(chosen.native, options, handlers)
-  choice.warn(chosen)
+  choice.onSlowCarrier(chosen.reason)
   return await openNodeEdge(options, handlers)
 }

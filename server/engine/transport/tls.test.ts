@@ -14,7 +14,8 @@ import { edgeBench, type OpenEdge, ok } from '../../testing/edge-bench.ts'
 import { eventually, TestHouse } from '../../testing/test-server.ts'
 import { openNodeEdge } from './node.ts'
 import { readTls } from './tls-files.ts'
-import { loadNative, openNativeEdge } from './uws.ts'
+import { openNativeEdge } from './uws.ts'
+import { loadNative } from './uws-library.ts'
 
 const authority = new TestAuthority('tls')
 const folders: string[] = []
@@ -74,7 +75,7 @@ function socketTo(port: number): {
 }
 
 const openers: Readonly<Record<'uws' | 'node', OpenEdge>> = {
-  uws: async (options, handlers) => openNativeEdge(await loadNative(), options, handlers),
+  uws: (options, handlers) => openNativeEdge(loadNative(), options, handlers),
   node: openNodeEdge,
 }
 

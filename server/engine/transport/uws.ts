@@ -1,33 +1,18 @@
 /**
  * Implements the interfaces of `socket.ts` with uWebSockets.js.
  *
- * Only this file imports the library. Two versions are installed under aliases, because no version runs on
- * every supported Node.
- *
  * Invariant: the process keeps running if a handler throws, rejects, responds late or responds to a client
  * that is gone. The library itself would crash it on an exception, an exchange without an abort handler, or
  * an idle timeout of 1 to 7 seconds.
  *
  * A port that is in use is an error, not a second listener. A socket is opened in the same event-loop
- * iteration as its request, because version 20.51 sometimes drops one that is opened later, taking it for an
- * HTTP connection.
+ * iteration as its request.
  *
  * Source: docs/internals/spec.md EDGE; the documentation of uWebSockets.js.
  */
 import { STATUS_CODES } from 'node:http'
-import { createRequire } from 'node:module'
-import type {
-  HttpRequest as NativeRequest,
-  HttpResponse as NativeResponse,
-  TemplatedApp,
-  us_listen_socket,
-  us_socket,
-  WebSocket,
-  WebSocketBehavior,
-} from 'uws-node20'
 import { assert } from '../../../lib/runtime/assert.ts'
 import { type CancelTimer, type Clock, sleep, systemClock } from '../../../lib/runtime/clock.ts'
-import { headerBytesMax } from '../../../protocol/limits.ts'
 import { BodyReader } from './body-reader.ts'
 import { carrierProblem, internalProblem } from './carrier-problems.ts'
 import { isMisframed } from './framing.ts'
@@ -45,68 +30,17 @@ import type {
 } from './socket.ts'
 import { keptHeaders, ListenError } from './socket.ts'
 import type { TlsPair } from './tls-files.ts'
+import type {
+  Native,
+  NativeApp,
+  NativeRequest,
+  NativeResponse,
+  us_listen_socket,
+  us_socket,
+  WebSocket,
+  WebSocketBehavior,
+} from './uws-library.ts'
 import { sendStream } from './uws-stream.ts'
-
-/** The typings lack the form of `listen` with a host and options. */
-type NativeApp = Omit<TemplatedApp, 'listen'> & {
-  listen(host: string, port: number, options: number, done: (socket: us_listen_socket | false) => void): void
-}
-
-/** The part of uWebSockets.js that Martillo uses, which is the same in both supported versions. */
-export interface Native {
-  App(): NativeApp
-  SSLApp(options: { readonly cert_file_name: string; readonly key_file_name: string }): NativeApp
-  us_listen_socket_close(listener: us_listen_socket): void
-  us_socket_local_port(socket: us_socket): number
-  readonly LIBUS_LISTEN_EXCLUSIVE_PORT: number
-}
-
-export class EdgeUnavailableError extends Error {
-  readonly code = 'edge_unavailable'
-  readonly retryable = false
-}
-
-/**
- * Aliases to try on a Node version, best first. 20.69 runs on Node 22, 24 and 26 with glibc 2.38 or newer; 20.51
- * on Node 20, 22 and 23 with any glibc.
- */
-export function nativeCandidates(nodeMajor: number): readonly ('uws-node20' | 'uws-node22')[] {
-  if (nodeMajor === 22) return ['uws-node22', 'uws-node20']
-  return nodeMajor < 24 ? ['uws-node20'] : ['uws-node22']
-}
-
-/** Uses `require`, because on Node 20 a failed `import` of this package ends the process even if the error is caught. */
-const requirePackage = async (alias: string): Promise<unknown> => createRequire(import.meta.url)(alias)
-
-/** Loads the version that runs here. Rejects with `EdgeUnavailableError`, which names the remedy. */
-export async function loadNative(
-  nodeVersion: string = process.versions.node,
-  load: (alias: string) => Promise<unknown> = requirePackage,
-): Promise<Native> {
-  const reasons: string[] = []
-  // The library reads this when it is loaded; its default is 4 KiB.
-  process.env['UWS_HTTP_MAX_HEADERS_SIZE'] = String(headerBytesMax)
-  for (const alias of nativeCandidates(Number.parseInt(nodeVersion, 10))) {
-    try {
-      return (await load(alias)) as Native
-    } catch (error) {
-      const text = error instanceof Error ? error.message : String(error)
-      reasons.push(
-        `${alias}: ${
-          text
-            .split('\n')
-            .filter((line) => line.trim() !== '')
-            .at(-1) ?? text
-        }`,
-      )
-    }
-  }
-  throw new EdgeUnavailableError(
-    `uWebSockets.js does not load on Node ${nodeVersion} (${process.platform} ${process.arch}). ` +
-      'It needs Node 20 or 22 with glibc, or Node 24 or 26 with glibc 2.38 or newer; musl (Alpine) is not ' +
-      `supported. Run \`npm ci\` with the Node version that will run the server. ${reasons.join('; ')}`,
-  )
-}
 
 /** A session's socket. Native calls throw once the socket is closed, so each call checks that first. */
 class NativeSocket<SocketSession> implements Socket {

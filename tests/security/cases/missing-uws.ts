@@ -3,23 +3,17 @@
  *
  * Expected: it starts, logs the consequences once, and runs auctions. Source: spec EDGE1.
  */
+import { withoutUws } from '../../support/carriers.ts'
 import { call } from '../../support/processes.ts'
 import { opcodes, RawClient } from '../../support/raw-client.ts'
 import type { Attack } from '../attack.ts'
-
-/** A module hook that makes importing uWebSockets.js fail. */
-const hooks = `export async function resolve(specifier, context, next) {
-  if (specifier.startsWith('uws-')) throw new Error('GLIBC_2.38 not found')
-  return next(specifier, context)
-}`
-const registering = `import { register } from 'node:module'; register(${JSON.stringify(`data:text/javascript,${encodeURIComponent(hooks)}`)})`
 
 export const attack: Attack = {
   point: 29,
   title: 'a machine on which uWebSockets.js does not load',
   async run(scene) {
     const house = await scene.house({
-      env: { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(registering)}` },
+      env: { ...withoutUws, MARTILLO_LOG_LEVEL: 'info' },
     })
     const token = house.operatorToken()
     const created = await call(house.url, 'POST', '/auctions', {
@@ -32,9 +26,9 @@ export const attack: Attack = {
     socket.frame(opcodes.text, JSON.stringify({ type: 'subscribe', id: 1, auctionId: created.body['id'] }))
     await socket.until((text) => text.includes('"type":"subscribed"'))
     const { stderr } = await house.stop()
-    const warnings = stderr.split('\n').filter((line) => line.includes('slow_carrier'))
-    scene.fact('warnings', warnings.length)
-    scene.holds('one line warns of it', warnings.length === 1)
-    scene.holds('it says why', warnings[0]?.includes('GLIBC_2.38 not found') === true)
+    const reports = stderr.split('\n').filter((line) => line.includes('slow_carrier'))
+    scene.fact('reports', reports.length)
+    scene.holds('one line reports it', reports.length === 1)
+    scene.holds('it says why', reports[0]?.includes('GLIBC_2.38 not found') === true)
   },
 }
