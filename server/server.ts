@@ -13,11 +13,11 @@ export type RunningServer = RunningEngine & OfficeControls
 
 type Unhandled = Exclude<OperationId, HandledBy<typeof engineFeatures> | HandledBy<typeof officeFeatures>>
 // An operation without a handler is a compile error here.
-;({}) satisfies Record<Unhandled, 'has no handler'>
+void ({} satisfies Record<Unhandled, 'has no handler'>)
 
 type Unserved = Exclude<TopicKind, ServedBy<typeof engineFeatures> | ServedBy<typeof officeFeatures>>
 // So is a topic without a source.
-;({}) satisfies Record<Unserved, 'has no source'>
+void ({} satisfies Record<Unserved, 'has no source'>)
 
 /** Rejects as `startEngine` does, and then leaves nothing running. */
 export async function startServer(given: ServerOptions): Promise<RunningServer> {
