@@ -95,25 +95,20 @@ test('every package of the four platforms has one, but for that carrier', () => 
 
 test('an installed uWebSockets.js has the hash that the page records', () => {
   const rows = [...page.matchAll(/^\| `(@uwsjs\/[\w-]+)` \| ([\d.]+) \| `([0-9a-f]{64})` \|$/gm)]
-  expect(rows.length).toBe(7)
-  const versions: Readonly<Record<string, string>> = {
-    '20.51.4': 'node_modules',
-    '20.69.0': 'node_modules/uws-node22/node_modules',
-  }
+  expect(rows.map(([, , version]) => version)).toContain(manifest.dependencies['@uwsjs/core'])
   let compared = 0
-  for (const [, name, version = '', hash] of rows)
-    for (const folder of new Set(['node_modules', versions[version] ?? ''])) {
-      const root = new URL(`../../${folder}/${name}/`, import.meta.url)
-      if (!existsSync(new URL('uws.node', root))) continue
-      const installed = JSON.parse(readFileSync(new URL('package.json', root), 'utf8')) as Entry
-      if (installed.version !== version) continue
-      expect(
-        createHash('sha256')
-          .update(readFileSync(new URL('uws.node', root)))
-          .digest('hex'),
-      ).toBe(hash)
-      compared += 1
-    }
+  for (const [, name, version, hash] of rows) {
+    const root = new URL(`../../node_modules/${name}/`, import.meta.url)
+    if (!existsSync(new URL('uws.node', root))) continue
+    const installed = JSON.parse(readFileSync(new URL('package.json', root), 'utf8')) as Entry
+    if (installed.version !== version) continue
+    expect(
+      createHash('sha256')
+        .update(readFileSync(new URL('uws.node', root)))
+        .digest('hex'),
+    ).toBe(hash)
+    compared += 1
+  }
   const isCarried = process.platform === 'linux' && process.arch === 'x64'
   if (isCarried && 'glibcVersionRuntime' in (process.report.getReport() as { header: object }).header)
     expect(compared).toBeGreaterThan(0)
