@@ -6,7 +6,6 @@
  */
 import { existsSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { json } from 'node:stream/consumers'
 import {
   CliFailure,
   exitCodes,
@@ -24,7 +23,6 @@ import {
   type KeyOptions,
   loadEncryption,
 } from '../../deployment/backup/encryption.ts'
-import { openDownload } from '../../deployment/backup/open-download.ts'
 import { backupSection, describeDeployment } from '../../deployment/backup/settings.ts'
 import { headName, snapshotEntries, snapshotHead } from '../../deployment/backup/snapshot.ts'
 import { withNodeState } from '../../deployment/backup/state-nodes.ts'
@@ -106,22 +104,25 @@ async function download(
 ): Promise<Written> {
   const target = new Target(options, io)
   const headers = { authorization: `Bearer ${await target.requireManagingToken()}` }
-  const response = await openDownload(new URL(`${target.url}/backups`), {
+  const request = new AbortController()
+  // `fetch` gives up after 5 minutes of silence, before the response or within it, and has no limit on the whole.
+  const response = await fetch(`${target.url}/backups`, {
     method: 'POST',
     headers,
-    signal: io.signal,
+    redirect: 'manual',
+    signal: AbortSignal.any([io.signal, request.signal]),
   }).catch(() => {
     const text = `no response from ${target.url}: a backup needs a running server (name another with --url)`
     throw new CliFailure(exitCodes.unreachable, text, { code: 'unreachable' })
   })
-  if (response.statusCode !== 200) {
-    const problem = (await json(response).catch(() => ({}))) as { detail?: string; title?: string }
+  if (response.status !== 200 || response.body === null) {
+    const problem = (await response.json().catch(() => ({}))) as { detail?: string; title?: string }
     throw new BackupError(
-      `${target.url} gave no backup: ${problem.detail ?? problem.title ?? response.statusCode}`,
+      `${target.url} gave no backup: ${problem.detail ?? problem.title ?? response.status}`,
     )
   }
   try {
-    const { all, head } = await peek(response, ageMagic.length)
+    const { all, head } = await peek(response.body, ageMagic.length)
     if (!startsWith(head, ageMagic)) return await save(file, all, encrypt, io)
     if (options.recipient !== undefined || options.passphraseFile !== undefined)
       throw new ConfigError([
@@ -133,7 +134,7 @@ async function download(
     const text = `the backup broke off, and no file was written (${describeError(cause)}); see the server's log`
     throw new BackupError(text, { cause })
   } finally {
-    response.destroy()
+    request.abort()
   }
 }
 

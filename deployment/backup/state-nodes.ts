@@ -1,10 +1,7 @@
 /** Fetches the state of a cluster from the first of its nodes that has caught up. */
-import type { IncomingMessage } from 'node:http'
-import { text } from 'node:stream/consumers'
 import type { OutsideCalls } from '../../lib/runtime/outside-calls.ts'
 import { bytesPerSecondMin } from '../../lib/runtime/request-deadline.ts'
 import { BackupError, describeError } from './backup-error.ts'
-import { openDownload } from './open-download.ts'
 import type { Bytes } from './streams.ts'
 
 /** A node needs a few seconds at most to decide whether it has caught up. A frozen one never responds. */
@@ -29,11 +26,15 @@ export async function withNodeState<Result>(
     const request = new AbortController()
     const timer = setTimeout(() => request.abort(new Error('no response in time')), responseTimeoutMs)
     try {
-      const response = await openDownload(new URL('/backup', url), { headers, signal: request.signal })
-      if (response.statusCode !== 200)
-        throw new Error(`${response.statusCode} ${(await text(response)).slice(0, 300)}`)
+      const response = await fetch(new URL('/backup', url), {
+        headers,
+        redirect: 'manual',
+        signal: request.signal,
+      })
+      if (response.status !== 200)
+        throw new Error(`${response.status} ${(await response.text()).slice(0, 300)}`)
       clearTimeout(timer)
-      return await use(requireProgress(response))
+      return await use(requireProgress(response, request))
     } catch (error) {
       request.abort()
       const { name, syscall } = error as NodeJS.ErrnoException
@@ -63,15 +64,19 @@ export async function openWatchedState(nodes: StateNodes, outside: OutsideCalls)
   return watch(await outside.watch('backup download', opening))
 }
 
-/** Fails if the body stalls or trickles. Only the time that its reader spends waiting counts. */
-async function* requireProgress(body: IncomingMessage): Bytes {
+/**
+ * Fails if the body stalls or trickles. Only the time that its reader spends waiting counts.
+ *
+ * It takes the whole response, because `fetch` cancels an unread body once its response is garbage collected.
+ */
+async function* requireProgress(response: Response, request: AbortController): Bytes {
   const startTimer = (ms: number) =>
-    setTimeout(() => body.destroy(new Error('the state stopped arriving')), ms)
+    setTimeout(() => request.abort(new Error('the state stopped arriving')), ms)
   let allowedMs = stallMsMax
   let sinceMs = performance.now()
   let timer = startTimer(allowedMs)
   try {
-    for await (const chunk of body as Bytes) {
+    for await (const chunk of response.body ?? []) {
       clearTimeout(timer)
       const earnedMs = (1_000 * chunk.length) / bytesPerSecondMin
       allowedMs = Math.min(stallMsMax, allowedMs - (performance.now() - sinceMs) + earnedMs)

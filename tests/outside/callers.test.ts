@@ -64,6 +64,7 @@ const notOutside: Readonly<Record<string, readonly string[]>> = {
     'state-cluster/storage/folder-lock.ts',
   ],
   "is an operator's command that calls Martillo": [
+    'cmd/admin/backup-command.ts',
     'cmd/admin/doctor-files.ts',
     'cmd/admin/doctor-server.ts',
     'cmd/admin/doctor.ts',

@@ -427,7 +427,7 @@ export const outsideServices: readonly OutsideService[] = [
   {
     name: "a state node's backup",
     testedIn: 'occasions.test.ts',
-    files: ['deployment/backup/open-download.ts'],
+    files: ['deployment/backup/state-nodes.ts'],
     protocol: http(),
     deadlineS: 120,
     slow: { steps: [{ seconds: 14 }], source: ownLimit },
