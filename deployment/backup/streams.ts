@@ -67,8 +67,8 @@ export async function* inspected(source: Bytes, check: (copy: Bytes) => Promise<
 }
 
 /**
- * Creates a folder and its parents durably, for this user alone. Resolves with false if it existed. Node's recursive
- * `mkdir` is avoided because it never returns on some file systems.
+ * Creates a folder and its parents, for this user alone. Resolves with false if it existed. Unlike a recursive `mkdir`,
+ * it makes each new name durable.
  */
 export async function createFolder(path: string, createsParents = true): Promise<boolean> {
   try {

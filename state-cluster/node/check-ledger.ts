@@ -48,11 +48,8 @@ export async function checkFolder(dataDir: string, options: CheckOptions): Promi
   const folder = dataFolder(dataDir)
   if (!folder.hasData) throw new StoreError('foreign_data', `${dataDir} is not a Martillo data folder`)
   const { afterTurn, clock } = systemTiming
-  const lock = await folder.lock(clock.nowMs())
-  const store = await folder.open().catch(async (error: unknown) => {
-    await lock.release()
-    throw error
-  })
+  await using _lock = await folder.lock(clock.nowMs())
+  const store = await folder.open()
   try {
     const checked: CheckedLedger[] = []
     const clearing: [string, number][] = []
@@ -72,7 +69,6 @@ export async function checkFolder(dataDir: string, options: CheckOptions): Promi
     return foreign === undefined ? checked : invalid(`the folder has no ledger ${foreign.origin}`)
   } finally {
     await store.close()
-    await lock.release()
   }
 }
 

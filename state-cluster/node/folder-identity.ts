@@ -40,17 +40,13 @@ async function readFolder<Value>(
   const folder = dataFolder(dataDir)
   const noData = new StoreError('foreign_data', `${dataDir} is not a Martillo data folder`)
   if (!folder.hasData) throw noData
-  const lock = await folder.lock(nowMs)
+  await using _lock = await folder.lock(nowMs)
+  const store = await folder.open()
   try {
-    const store = await folder.open()
-    try {
-      const meta = readMeta(store)
-      if (meta === undefined) throw noData
-      return read(store, meta)
-    } finally {
-      await store.close()
-    }
+    const meta = readMeta(store)
+    if (meta === undefined) throw noData
+    return read(store, meta)
   } finally {
-    await lock.release()
+    await store.close()
   }
 }

@@ -30,7 +30,7 @@ interface Outcome {
 type Sync = Parameters<MemoryDisk['open']>[0]
 
 const folderOn = (disk: MemoryDisk, sync?: Sync): DataFolder => ({
-  lock: async () => ({ release: async () => undefined }),
+  lock: async () => ({ release: async () => undefined, [Symbol.asyncDispose]: async () => undefined }),
   open: async () => disk.open(sync),
   hasData: true,
   setAside: () => undefined,

@@ -40,25 +40,21 @@ export interface RebuildOptions {
  */
 export async function rebuildFolder(options: RebuildOptions): Promise<string | undefined> {
   const { dataDir, folder = dataFolder(dataDir), nowMs, incarnation = newIncarnation() } = options
-  const lock = await folder.lock(nowMs)
+  await using _lock = await folder.lock(nowMs)
+  if (folder.hasData) await checkOwner(folder, options)
+  await options.leave()
+  const aside = folder.setAside(nowMs)
+  const { clusterId, nodeId, groupCount } = options
+  const meta = { clusterId, nodeId, groupCount, incarnation, isFounding: false }
+  const store = await folder.open()
   try {
-    if (folder.hasData) await checkOwner(folder, options)
-    await options.leave()
-    const aside = folder.setAside(nowMs)
-    const { clusterId, nodeId, groupCount } = options
-    const meta = { clusterId, nodeId, groupCount, incarnation, isFounding: false }
-    const store = await folder.open()
-    try {
-      const position = { index: 0, term: 0, confState: newConfState([]) }
-      await makeBirth(store, { meta, position, members: new Map() })
-    } finally {
-      await store.close()
-    }
-    await options.join(incarnation)
-    return aside
+    const position = { index: 0, term: 0, confState: newConfState([]) }
+    await makeBirth(store, { meta, position, members: new Map() })
   } finally {
-    await lock.release()
+    await store.close()
   }
+  await options.join(incarnation)
+  return aside
 }
 
 /** Refuses another node's folder. An unreadable folder is accepted, since that is what a rebuild is for. */

@@ -13,12 +13,11 @@
  * process id and start time are used instead.
  */
 import { randomBytes } from 'node:crypto'
-import { closeSync, constants, openSync, readFileSync, realpathSync, statSync } from 'node:fs'
+import { closeSync, constants, mkdirSync, openSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { link, readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises'
 import { createConnection, createServer, type Server } from 'node:net'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
-import { makeFolder } from './folder.ts'
 import { StoreError } from './store.ts'
 import { isFolderError, storeError } from './store-error.ts'
 
@@ -34,7 +33,8 @@ interface Holder {
   readonly folder?: string
 }
 
-export interface FolderLock {
+/** Disposing of the lock releases it. */
+export interface FolderLock extends AsyncDisposable {
   release(): Promise<void>
 }
 
@@ -60,7 +60,7 @@ export async function lockFolder(folder: string, options: FolderLockOptions): Pr
   const draft = join(folder, `${name}.tmp`)
   let server: ListeningServer | undefined
   try {
-    makeFolder(folder)
+    mkdirSync(folder, { recursive: true, mode: 0o700 })
     server = options.useSocket === false ? undefined : await listen(folder, `${name}.sock`)
     const holder: Holder = {
       pid: process.pid,
@@ -79,12 +79,11 @@ export async function lockFolder(folder: string, options: FolderLockOptions): Pr
       await truncate(join(folder, `lock.${number}`))
       await held?.close()
     }
-    return {
-      release() {
-        released ??= release()
-        return released
-      },
+    const releaseOnce = (): Promise<void> => {
+      released ??= release()
+      return released
     }
+    return { release: releaseOnce, [Symbol.asyncDispose]: releaseOnce }
   } catch (error) {
     await server?.close()
     throw storeError(error, folder)

@@ -23,6 +23,7 @@ import {
   fstat,
   fsync,
   ftruncate,
+  mkdirSync,
   open,
   readdirSync,
   readFileSync,
@@ -36,7 +37,6 @@ import { syncPath } from '../../lib/runtime/sync-path.ts'
 import { CommitQueue } from './commit-queue.ts'
 import { fileFault, isMade, markMade } from './data-file.ts'
 import { type AskDiskSpace, askDiskSpace, SpaceWatch } from './disk-space.ts'
-import { makeFolder } from './folder.ts'
 import {
   encodeRecord,
   headBytes,
@@ -116,7 +116,7 @@ const bytesOf = (text: string): Uint8Array => Uint8Array.from(text, (character) 
 export async function openJournal(folder: string, options: JournalOptions = {}): Promise<Journal> {
   const journal = new Journal(folder, options)
   try {
-    makeFolder(folder)
+    mkdirSync(folder, { recursive: true, mode: 0o700 })
     await journal.load()
     return journal
   } catch (error) {

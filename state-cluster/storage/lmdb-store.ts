@@ -10,7 +10,7 @@
  * through an O_DSYNC handle; mdb_page_flush reports a failed write).
  */
 
-import { statSync } from 'node:fs'
+import { mkdirSync, statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { open, type RootDatabase } from 'lmdb'
 import { readFreeAddressBytes } from '../../lib/runtime/process-limits.ts'
@@ -18,7 +18,6 @@ import { syncFolder } from '../../lib/runtime/sync-path.ts'
 import { CommitQueue } from './commit-queue.ts'
 import { checkDataFile, isMade, markMade } from './data-file.ts'
 import { type AskDiskSpace, askDiskSpace, SpaceWatch } from './disk-space.ts'
-import { makeFolder } from './folder.ts'
 import { checkGrowth, chooseMapBytes } from './map-size.ts'
 import { allocate } from './slab.ts'
 import type { Store, StoreRange, StoreReader, StoreRow, StoreStats, StoreView, StoreWrite } from './store.ts'
@@ -78,7 +77,7 @@ interface LmdbStats {
 export function openLmdbStore(folder: string, options: LmdbStoreOptions = {}): Store {
   const { diskSpace = askDiskSpace, mapBytesMin } = options
   try {
-    makeFolder(folder)
+    mkdirSync(folder, { recursive: true, mode: 0o700 })
     const space = new SpaceWatch(folder, diskSpace)
     space.check(0)
     // Restore the marker if the folder was moved without it.

@@ -68,9 +68,11 @@ export const isFolderError = (error: unknown): boolean =>
 
 export function storeError(error: unknown, folder: string): StoreError {
   if (error instanceof StoreError) return error
-  const { code, message } = error as { code?: string | number; message?: string }
+  const { code, message, syscall } = error as { code?: string | number; message?: string; syscall?: string }
   if (code === 12) return addressSpaceError(folder, { cause: error })
   if (code === 'EMFILE' || code === 24) return openFilesError(folder, error)
+  if (code === 'EEXIST' && syscall === 'mkdir')
+    return new StoreError('disk_read_only', `cannot write to ${folder}: it is not a folder`, { cause: error })
 
   const known = typeof code === 'number' ? codesOfNumber[code] : codesOfErrno[code ?? '']
   const storeCode = known ?? 'disk_failed'

@@ -80,11 +80,10 @@ export class SimDisk {
       async lock() {
         if (disk.#isLocked) throw new StoreError('folder_in_use', `${process.name} finds its folder taken`)
         disk.#isLocked = true
-        return {
-          async release() {
-            if (process.isAlive) disk.#isLocked = false
-          },
+        const release = async (): Promise<void> => {
+          if (process.isAlive) disk.#isLocked = false
         }
+        return { release, [Symbol.asyncDispose]: release }
       },
       open: async () => options.around(this.#open(process, options)),
       get hasData() {
