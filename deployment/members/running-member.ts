@@ -142,21 +142,8 @@ export class RunningMember implements Member {
     const member = this.file.members.find(({ nodeId }) => nameMember(nodeId) === to)
     if (member === undefined) throw new CallError('unreachable', `${to} is no member`)
 
-    // `AbortSignal.any` holds its sources weakly, so a timeout could be collected before it fires.
-    const ending = new AbortController()
-    const end = (): void => ending.abort()
-    const release = (): void => {
-      for (const signal of signals) signal?.removeEventListener('abort', end)
-    }
-    for (const signal of signals) signal?.addEventListener('abort', end)
-    if (signals.some((signal) => signal?.aborted)) end()
-
-    try {
-      const route = this.parts.network.route({ nodeId: member.nodeId })
-      return (await this.#client.call(route, handler, body, ending.signal)).once('close', release)
-    } catch (error) {
-      release()
-      throw error
-    }
+    const route = this.parts.network.route({ nodeId: member.nodeId })
+    const ending = AbortSignal.any(signals.filter((signal) => signal !== undefined))
+    return await this.#client.call(route, handler, body, ending)
   }
 }

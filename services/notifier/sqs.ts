@@ -238,21 +238,8 @@ async function poll(
   command: ReceiveMessageCommand,
   stop: AbortSignal,
 ): Promise<ReceiveMessageResult> {
-  // Node 20 would keep a signal from `AbortSignal.any` for as long as `stop` lives.
-  const request = new AbortController()
-  const abort = (): void => request.abort()
-  const cancel = systemClock.setTimer(pollTimeoutMs, abort)
-  stop.addEventListener('abort', abort)
-  if (stop.aborted) abort()
-
-  try {
-    return await client.send(command, { abortSignal: request.signal })
-  } catch (cause) {
-    throw queueError(cause)
-  } finally {
-    cancel()
-    stop.removeEventListener('abort', abort)
-  }
+  const abortSignal = AbortSignal.any([stop, AbortSignal.timeout(pollTimeoutMs)])
+  return await client.send(command, { abortSignal }).catch((error) => Promise.reject(queueError(error)))
 }
 
 /**

@@ -444,10 +444,9 @@ export class Tokens {
   #ownIdentity({ payload, key }: Exclude<Read, { refused: TokenCheck }>): Identity | undefined {
     const read = ownIdentity(payload)
     if (read === undefined || key === undefined) return undefined
-    // A field comes first. After a leading spread, Node 20 gives each identity a shape of its own, which slows all its readers.
     const identity = {
-      standings: this.standings,
       ...read,
+      standings: this.standings,
       ...this.merges.createCaller(subjectOf(read)),
       ...this.#markProviderStaff(subjectOf(read), read.roles),
       expiresAtMs: Math.min(read.expiresAtMs, key.untilMs),

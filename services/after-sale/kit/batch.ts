@@ -289,9 +289,7 @@ export class Batch {
 /** Adds news to an order's facts. Its terms change only through an amendment, since other services' copies may be older. */
 function learn(row: OrderRow, news: Facts, atMs: number): void {
   const { order, replaced = [] } = row.facts
-  // Several times faster than two spreads on Node 20.
-  const facts: { -readonly [Name in keyof Facts]: Facts[Name] } = Object.assign({}, row.facts, news)
-  if (order !== undefined) facts.order = order
+  const facts: Facts = { ...row.facts, ...news, ...(order && { order }) }
   row.facts = facts
   if (order === undefined || news.amendment === undefined) return
 

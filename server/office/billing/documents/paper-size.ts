@@ -8,15 +8,8 @@ import { findHomeId } from '../../../engine/auth/link-scope.ts'
 /** The countries that use US Letter. */
 const letterRegions = ['BZ', 'CA', 'CL', 'CO', 'CR', 'GT', 'MX', 'NI', 'PA', 'PH', 'PR', 'SV', 'US', 'VE']
 
-/** Node 20 has the property, and later versions have the method. */
-interface ZonedLocale {
-  readonly timeZones?: readonly string[]
-  getTimeZones?(): readonly string[]
-}
-
 function listZones(region: string): readonly string[] {
-  const locale = new Intl.Locale('und', { region }) as ZonedLocale
-  return locale.getTimeZones?.() ?? locale.timeZones ?? []
+  return new Intl.Locale('und', { region }).getTimeZones() ?? []
 }
 
 export function findLocalPaper(timeZone: string): Look['paperSize'] {

@@ -89,17 +89,16 @@ function viewPerson(state: DomainState, buyer: Buyer): PersonView {
   const { claim: _, isDoubted: _isDoubted, mailOptOut = false, ...details } = contact ?? {}
   const { addressAliases, addressChanges } = buyer
   const account = {
+    id,
     hasBid,
     isKept,
     tokensValidAfterMs,
     ...(addressChanges && { addressChanges }),
     ...(addressAliases && { addressAliases }),
   }
-  if (buyer.isRemoved) return { id, ...account, name, ...buyer.retained, mailOptOut: true, isRetained: true }
+  if (buyer.isRemoved) return { ...account, name, ...buyer.retained, mailOptOut: true, isRetained: true }
   const { bouncedAtMs, copyOf, invitations, isSellersEntry, seats } = buyer
-  // Node 20 is many times slower to add fields to a literal that begins with a spread.
   return dropEmpty<PersonView>({
-    id,
     ...account,
     name,
     ...details,
