@@ -6,7 +6,7 @@
  * removed afterwards.
  */
 
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempDisposableSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import {
@@ -44,9 +44,9 @@ export async function onSingleNode<Result>(
   measure: (node: BenchNode) => Promise<Result>,
   settings: Partial<ReplicaSettings> = {},
 ): Promise<Result> {
-  const dataDir = mkdtempSync(join(tmpdir(), 'martillo-bench-'))
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'martillo-bench-'))
   const cluster = await openSingleNode({
-    dataDir,
+    dataDir: folder.path,
     settings,
     onFatal(error) {
       throw error
@@ -67,6 +67,5 @@ export async function onSingleNode<Result>(
     return await measure({ cluster, node: cluster, must, emptyOutbox })
   } finally {
     await cluster.close()
-    rmSync(dataDir, { recursive: true })
   }
 }

@@ -1,7 +1,7 @@
 /** `martillo restore`, and `martillo verify` for backups, which restores into a temporary folder and discards it. */
 
 import { createReadStream } from 'node:fs'
-import { mkdtemp, rm, stat } from 'node:fs/promises'
+import { mkdtempDisposable, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { buffer } from 'node:stream/consumers'
@@ -104,13 +104,11 @@ function onClearing(balances: ClearingBody['balances']): void {
 
 export async function verifyBackup(source: string, options: ReadOptions, io: Io): Promise<void> {
   const restore = await openSource(source, options, io)
-  const folder = await mkdtemp(join(tmpdir(), 'martillo-verify-'))
+  await using scratch = await mkdtempDisposable(join(tmpdir(), 'martillo-verify-'))
+  const folder = scratch.path
   const summary = await restore({ folder, node: singleNode(), keepsPictures: false })
-    .then(async (restored) => {
-      await blaming(source, () => checkFolder(folder, { checkpoints: [], mayLackLedger: true, onClearing }))
-      return restored
-    })
-    .finally(() => rm(folder, { recursive: true, force: true }))
+  await blaming(source, () => checkFolder(folder, { checkpoints: [], mayLackLedger: true, onClearing }))
+
   if (summary.damage !== undefined)
     throw new BackupError(
       `${source} is damaged, and martillo restore recovers the rest: ${summary.damage.join('; ')}`,

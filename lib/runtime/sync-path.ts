@@ -21,6 +21,6 @@ export function syncFolder(folder: string): void {
 export async function syncPath(path: string): Promise<void> {
   if (isWindows && (await stat(path)).isDirectory()) return
   // Windows flushes only a file that is open for writing.
-  const handle = await open(path, isWindows ? 'r+' : 'r')
-  await handle.sync().finally(() => handle.close())
+  await using handle = await open(path, isWindows ? 'r+' : 'r')
+  await handle.sync()
 }

@@ -5,13 +5,20 @@
  * Node.js. Only the base differs from a release image.
  */
 import { execFileSync } from 'node:child_process'
-import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs'
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempDisposableSync,
+  readdirSync,
+  rmSync,
+  symlinkSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { limits, podman, tryPodman } from './podman.ts'
 
-const root = fileURLToPath(new URL('../..', import.meta.url))
+const root = join(import.meta.dirname, '../..')
 
 /** Built locally and reused by later runs. Remove it with `podman rmi`. */
 export const standInBase = 'localhost/martillo-base:trixie-node26'
@@ -19,39 +26,35 @@ const certificates = '/etc/ssl/certs/ca-certificates.crt'
 
 /** Takes some minutes. It needs root, debootstrap, and the registries of Debian and npm. */
 async function makeBase(env: NodeJS.ProcessEnv): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), 'martillo-base-'))
-  const system = join(folder, 'system')
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'martillo-base-'))
+  const system = join(folder.path, 'system')
   const run = (command: string, ...args: readonly string[]): void => {
     execFileSync(command, args, { env, stdio: ['ignore', 'ignore', 'inherit'] })
   }
   /** Unpacks an npm package, whose archive holds a folder named `package`. */
   const unpack = (name: string, to: string): void => {
-    const packed = join(folder, name.replaceAll(/\W/g, '-'))
+    const packed = join(folder.path, name.replaceAll(/\W/g, '-'))
     mkdirSync(packed)
     run('npm', 'pack', '--silent', name, '--pack-destination', packed)
     mkdirSync(to, { recursive: true })
     run('tar', '-xzf', join(packed, readdirSync(packed)[0] as string), '-C', to, '--strip-components=1')
   }
-  try {
-    // Node links against libatomic, which a minimal Debian lacks.
-    run('debootstrap', '--variant=minbase', '--include=ca-certificates,libatomic1', 'trixie', system)
-    const local = join(system, 'usr/local')
-    const npm = join(local, 'lib/node_modules/npm')
-    unpack(`node-linux-${process.arch}@26`, join(folder, 'node'))
-    copyFileSync(join(folder, 'node/bin/node'), join(local, 'bin/node'))
-    unpack('npm@11', npm)
-    for (const name of ['npm', 'npx'])
-      symlinkSync(`../lib/node_modules/npm/bin/${name}-cli.js`, join(local, 'bin', name))
-    // A registry may be behind a proxy that this machine trusts.
-    if (existsSync(certificates)) copyFileSync(certificates, join(system, certificates))
-    rmSync(join(system, 'var/cache/apt'), { recursive: true, force: true })
-    rmSync(join(system, 'var/lib/apt/lists'), { recursive: true, force: true })
-    const archive = join(folder, 'system.tar')
-    run('tar', '-C', system, '-cf', archive, '.')
-    await podman('import', '--change', `ENV NODE_EXTRA_CA_CERTS=${certificates}`, archive, standInBase)
-  } finally {
-    rmSync(folder, { recursive: true, force: true })
-  }
+  // Node links against libatomic, which a minimal Debian lacks.
+  run('debootstrap', '--variant=minbase', '--include=ca-certificates,libatomic1', 'trixie', system)
+  const local = join(system, 'usr/local')
+  const npm = join(local, 'lib/node_modules/npm')
+  unpack(`node-linux-${process.arch}@26`, join(folder.path, 'node'))
+  copyFileSync(join(folder.path, 'node/bin/node'), join(local, 'bin/node'))
+  unpack('npm@11', npm)
+  for (const name of ['npm', 'npx'])
+    symlinkSync(`../lib/node_modules/npm/bin/${name}-cli.js`, join(local, 'bin', name))
+  // A registry may be behind a proxy that this machine trusts.
+  if (existsSync(certificates)) copyFileSync(certificates, join(system, certificates))
+  rmSync(join(system, 'var/cache/apt'), { recursive: true, force: true })
+  rmSync(join(system, 'var/lib/apt/lists'), { recursive: true, force: true })
+  const archive = join(folder.path, 'system.tar')
+  run('tar', '-C', system, '-cf', archive, '.')
+  await podman('import', '--change', `ENV NODE_EXTRA_CA_CERTS=${certificates}`, archive, standInBase)
 }
 
 /** Returns the name of the stand-in base image, which is made first if podman does not have it. `env` is for npm. */

@@ -1,6 +1,6 @@
 /** `npm run k8s:minikube`: builds this checkout, and deploys it to minikube. Source: k8s/README.md. */
 import { execFileSync, spawnSync } from 'node:child_process'
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempDisposableSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -62,14 +62,10 @@ async function loadImage(
 }
 
 async function applyTrial(cluster: Kubernetes, images: readonly object[]): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), 'martillo-minikube-'))
-  try {
-    cpSync(manifests, join(folder, 'k8s'), { recursive: true })
-    writeFileSync(join(folder, 'kustomization.yaml'), JSON.stringify({ resources: ['k8s/trial'], images }))
-    console.log(await cluster.run('apply', '--kustomize', folder))
-  } finally {
-    rmSync(folder, { recursive: true })
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'martillo-minikube-'))
+  cpSync(manifests, join(folder.path, 'k8s'), { recursive: true })
+  writeFileSync(join(folder.path, 'kustomization.yaml'), JSON.stringify({ resources: ['k8s/trial'], images }))
+  console.log(await cluster.run('apply', '--kustomize', folder.path))
 }
 
 async function deploy({

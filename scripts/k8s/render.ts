@@ -5,14 +5,13 @@
  * modified. Source: https://kubectl.docs.kubernetes.io/references/kustomize.
  */
 import { spawnSync } from 'node:child_process'
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { parse, parseAllDocuments, stringify } from 'yaml'
 import type { K8sObject } from './objects.ts'
 
-export const manifests = fileURLToPath(new URL('../../k8s', import.meta.url))
+export const manifests = join(import.meta.dirname, '../../k8s')
 
 const tools = [
   { command: 'kubectl', probe: ['version', '--client'], args: ['kustomize'] },
@@ -58,16 +57,12 @@ export function renderWith(
   overlay: string,
   choose: (own: readonly string[]) => readonly string[],
 ): readonly K8sObject[] {
-  const copy = mkdtempSync(join(tmpdir(), 'martillo-k8s-'))
-  try {
-    cpSync(manifests, copy, { recursive: true })
-    const folder = join(copy, 'overlays', overlay)
-    const kustomization = kustomizationOf(folder)
-    const own = kustomization.components.map((path) => path.split('/').at(-1) as string)
-    const components = choose(own).map((name) => `../../components/${name}`)
-    writeFileSync(join(folder, 'kustomization.yaml'), stringify({ ...kustomization, components }))
-    return render(folder)
-  } finally {
-    rmSync(copy, { recursive: true, force: true })
-  }
+  using copy = mkdtempDisposableSync(join(tmpdir(), 'martillo-k8s-'))
+  cpSync(manifests, copy.path, { recursive: true })
+  const folder = join(copy.path, 'overlays', overlay)
+  const kustomization = kustomizationOf(folder)
+  const own = kustomization.components.map((path) => path.split('/').at(-1) as string)
+  const components = choose(own).map((name) => `../../components/${name}`)
+  writeFileSync(join(folder, 'kustomization.yaml'), stringify({ ...kustomization, components }))
+  return render(folder)
 }

@@ -9,17 +9,16 @@
  * Mutants are written to a temporary copy, never to the checkout. Exit codes: 0 no unexplained survivors, 1
  * some, 2 wrong usage.
  */
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempDisposableSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { Random } from '../../lib/runtime/random.ts'
 import { type Accepted, accepted, isAbout, lineOf } from './accepted.ts'
 import { type Check, Checker, checksOf } from './checks.ts'
 import { type Mutant, mutantsOf, mutated } from './mutate.ts'
 
-const root = fileURLToPath(new URL('../..', import.meta.url))
+const root = join(import.meta.dirname, '../..')
 
 const writerFiles = [
   'state-cluster/replica/log-writer.ts',
@@ -254,22 +253,20 @@ function summary(results: readonly Result[]): object {
 }
 
 async function main(): Promise<number> {
-  const scratch = mkdtempSync(join(tmpdir(), 'martillo-mutants-'))
+  using scratch = mkdtempDisposableSync(join(tmpdir(), 'martillo-mutants-'))
   try {
     const options = optionsOf()
     if (options === 'help') {
       process.stdout.write(help)
       return 0
     }
-    const results = await test(jobsOf(options), options, scratch)
+    const results = await test(jobsOf(options), options, scratch.path)
     const end = summary(results)
     console.log(options.json ? JSON.stringify(end) : end)
     return results.some((one) => one.killedBy === undefined && one.accepted === undefined) ? 1 : 0
   } catch (error) {
     process.stderr.write(`mutants: ${error instanceof Error ? error.message : String(error)}\n\n${help}`)
     return 2
-  } finally {
-    rmSync(scratch, { recursive: true, force: true })
   }
 }
 

@@ -13,17 +13,13 @@ import { type Destination, manifestBytesMax, manifestSuffix, partBytes } from '.
 const stepBytes = 256 * 1024
 
 async function* bytesOf(path: string, from = 0, to = Number.POSITIVE_INFINITY): AsyncGenerator<Uint8Array> {
-  const file = await open(path)
+  await using file = await open(path)
   const buffer = Buffer.allocUnsafe(stepBytes)
-  try {
-    for (let at = from; at < to;) {
-      const { bytesRead } = await file.read(buffer, 0, Math.min(stepBytes, to - at), at)
-      if (bytesRead === 0) return
-      at += bytesRead
-      yield buffer.subarray(0, bytesRead)
-    }
-  } finally {
-    await file.close()
+  for (let at = from; at < to;) {
+    const { bytesRead } = await file.read(buffer, 0, Math.min(stepBytes, to - at), at)
+    if (bytesRead === 0) return
+    at += bytesRead
+    yield buffer.subarray(0, bytesRead)
   }
 }
 
@@ -33,16 +29,16 @@ export function folderDestination(path: string): Destination {
     location: path,
     begin: async () => 'folder',
     async put(_, index, bytes) {
-      const file = await open(partial, constants.O_WRONLY | constants.O_CREAT | constants.O_DSYNC, fileMode)
-      try {
-        for (let at = 0; at < bytes.length;)
-          at += (await file.write(bytes, at, Math.min(stepBytes, bytes.length - at), index * partBytes + at))
-            .bytesWritten
-        await file.truncate(index * partBytes + bytes.length)
-        await file.sync()
-      } finally {
-        await file.close()
-      }
+      await using file = await open(
+        partial,
+        constants.O_WRONLY | constants.O_CREAT | constants.O_DSYNC,
+        fileMode,
+      )
+      for (let at = 0; at < bytes.length;)
+        at += (await file.write(bytes, at, Math.min(stepBytes, bytes.length - at), index * partBytes + at))
+          .bytesWritten
+      await file.truncate(index * partBytes + bytes.length)
+      await file.sync()
       return ''
     },
     async countIntact(_, parts) {

@@ -130,15 +130,13 @@ export async function keepOperatorToken(path: string, tokens: Tokens, nowMs: num
 async function writeAside(path: string, text: string): Promise<string> {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 })
   const aside = `${path}.${randomBytes(6).toString('hex')}`
-  const file = await open(aside, 'wx', 0o600)
+  await using file = await open(aside, 'wx', 0o600)
   try {
     await file.writeFile(text)
     await file.sync()
   } catch (error) {
     await unlink(aside)
     throw error
-  } finally {
-    await file.close()
   }
   return aside
 }

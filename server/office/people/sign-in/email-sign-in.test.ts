@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { mkdtemp, rm } from 'node:fs/promises'
+import { mkdtempDisposable } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
@@ -215,11 +215,11 @@ test('bad input and a missing mail server get clear errors', async () => {
 })
 
 test('SIGNIN7 ended tokens, staff and unused links survive a restart of a node with three groups', async () => {
-  const dataDir = await mkdtemp(join(tmpdir(), 'martillo-sign-in-'))
+  await using dataDir = await mkdtempDisposable(join(tmpdir(), 'martillo-sign-in-'))
   const faults: Error[] = []
   async function run<Result>(use: (house: Pick<TestHouse, 'ask' | 'operatorToken'>) => Promise<Result>) {
     const cluster = await openSingleNode({
-      dataDir,
+      dataDir: dataDir.path,
       groupCount: 3,
       clock,
       onFatal: (error) => faults.push(error),
@@ -232,22 +232,18 @@ test('SIGNIN7 ended tokens, staff and unused links survive a restart of a node w
       await cluster.close()
     }
   }
-  try {
-    const { id, tokens, code } = await run(async (house) => {
-      const { id, token } = (await house.ask('/buyers', { body: { name: 'Ana', email } })).body
-      const verified = await house.ask('/sign-in/email/finish', { body: { email, code: await nextCode() } })
-      const invited = await house.ask('/staff', { token: house.operatorToken, body: { name: 'Li' } })
-      return { id, tokens: [token, verified.body['token']] as string[], code: invited.body['code'] }
-    })
-    await run(async (house) => {
-      const answers = await Promise.all(tokens.map((token) => house.ask(`/buyers/${id}`, { token })))
-      expect(answers.map(({ status }) => status)).toEqual([401, 200])
-      expect((await house.ask('/sign-in/redeem', { body: { code } })).body['name']).toBe('Li')
-    })
-    expect(faults).toEqual([])
-  } finally {
-    await rm(dataDir, { recursive: true, force: true })
-  }
+  const { id, tokens, code } = await run(async (house) => {
+    const { id, token } = (await house.ask('/buyers', { body: { name: 'Ana', email } })).body
+    const verified = await house.ask('/sign-in/email/finish', { body: { email, code: await nextCode() } })
+    const invited = await house.ask('/staff', { token: house.operatorToken, body: { name: 'Li' } })
+    return { id, tokens: [token, verified.body['token']] as string[], code: invited.body['code'] }
+  })
+  await run(async (house) => {
+    const answers = await Promise.all(tokens.map((token) => house.ask(`/buyers/${id}`, { token })))
+    expect(answers.map(({ status }) => status)).toEqual([401, 200])
+    expect((await house.ask('/sign-in/redeem', { body: { code } })).body['name']).toBe('Li')
+  })
+  expect(faults).toEqual([])
 }, 120_000)
 
 async function inviteStaff(): Promise<string> {
