@@ -55,7 +55,7 @@ export async function measureAlone(
         const key = `${contender.name}\n${inFlight}`
         const commitsMin = inFlight === Math.max(...inFlightCounts) ? fullLoadCommitsMin : 0
         const run = await runAtLeast(contender, inFlight, seconds * 1_000, commitsMin)
-        runs.set(key, [...(runs.get(key) ?? []), run])
+        runs.getOrInsert(key, []).push(run)
       }
   }
 

@@ -149,9 +149,8 @@ export class Trade {
   }
 
   #signIn(id: string, role: 'bidder' | 'seller', name: string): Promise<Person> {
-    const person =
-      this.#people.get(id) ?? this.#api.issueToken(id, role, name).then((token) => ({ id, token }))
-    this.#people.set(id, person)
-    return person
+    return this.#people.getOrInsertComputed(id, () =>
+      this.#api.issueToken(id, role, name).then((token) => ({ id, token })),
+    )
   }
 }

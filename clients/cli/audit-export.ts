@@ -51,8 +51,7 @@ export class AuditExport {
   }
 
   async add({ entries, group }: AuditPage): Promise<void> {
-    const places = this.#places.get(group) ?? new Map<number, Place>()
-    this.#places.set(group, places)
+    const places = this.#places.getOrInsertComputed(group, () => new Map())
 
     let length = 0
     for (const entry of entries) {

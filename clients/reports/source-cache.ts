@@ -67,11 +67,9 @@ export class SourceCache {
    */
   refresh(feed: Feed, sinceMs: number, signal: AbortSignal): Promise<CacheEntry> {
     const path = this.#pathOf(feed)
-    const fetching =
-      this.#fetching.get(path) ??
-      this.#refresh(feed, sinceMs, signal).finally(() => this.#fetching.delete(path))
-    this.#fetching.set(path, fetching)
-    return fetching
+    return this.#fetching.getOrInsertComputed(path, () =>
+      this.#refresh(feed, sinceMs, signal).finally(() => this.#fetching.delete(path)),
+    )
   }
 
   /** Waits for the fetches in flight. */

@@ -114,8 +114,7 @@ export class DeliverersMail {
   }
 
   async #retryOnce(body: string): Promise<PostResult> {
-    const retry = this.#retries.get(body) ?? this.#notifier.sendMail(body)
-    this.#retries.set(body, retry)
+    const retry = this.#retries.getOrInsertComputed(body, () => this.#notifier.sendMail(body))
     const [oldest = ''] = this.#retries.keys()
     if (this.#retries.size > retriesRemembered) this.#retries.delete(oldest)
 

@@ -76,9 +76,10 @@ type PictureMark = Extract<Mark, { picture: Picture }>
 function createPictureDrawer(document: PDFKit.PDFDocument): (mark: PictureMark) => void {
   const sources = new Map<Picture, string>()
   return ({ height, picture, width, x, y }) => {
-    const source =
-      sources.get(picture) ?? `data:image;base64,${Buffer.from(picture.bytes).toString('base64')}`
-    sources.set(picture, source)
+    const source = sources.getOrInsertComputed(
+      picture,
+      () => `data:image;base64,${Buffer.from(picture.bytes).toString('base64')}`,
+    )
     document.image(source, x, y, { width, height })
   }
 }

@@ -50,8 +50,7 @@ export class OutsideCalls {
 
   /** Records a failure, or with `undefined` a success. A success clears only the failure of the same `part`. */
   note(service: WatchedService, failure: Error | string | undefined, part = ''): void {
-    const parts = this.#failures.get(service) ?? new Map<string, Failure>()
-    this.#failures.set(service, parts)
+    const parts = this.#failures.getOrInsertComputed(service, () => new Map())
     parts.delete(part)
     if (failure === undefined) return
 

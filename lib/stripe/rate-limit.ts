@@ -16,9 +16,7 @@ const limits = new Map<string, RateLimit>()
 
 /** A server and a payments service in one process get the same limit. Separate processes adapt to each other by backing off. */
 export function shareRateLimit(account: string, isLive: boolean): RateLimit {
-  const limit = limits.get(account) ?? new RateLimit(isLive)
-  limits.set(account, limit)
-  return limit
+  return limits.getOrInsertComputed(account, () => new RateLimit(isLive))
 }
 
 export class RateLimit {

@@ -52,7 +52,7 @@ export class Newcomers {
       displaced.end()
     }
     this.#all.add(newcomer)
-    this.#ofHost.set(host, (this.#ofHost.get(host) ?? new Set()).add(newcomer))
+    this.#ofHost.getOrInsertComputed(host, () => new Set()).add(newcomer)
     return () => this.#remove(newcomer)
   }
 

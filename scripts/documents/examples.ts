@@ -10,8 +10,7 @@ type Fields = Readonly<Record<string, unknown>>
 
 const frames = new Map<string, Fields[]>()
 for (const { text, type } of [...goldenFrames('client'), ...goldenFrames('server')] as GoldenFrame[]) {
-  const given = frames.get(type) ?? []
-  frames.set(type, given)
+  const given = frames.getOrInsert(type, [])
   given.push(JSON.parse(text) as Fields)
 }
 

@@ -293,7 +293,7 @@ function nameOfAnswer(answer: z.ZodType): string {
 function refusalsOf(operation: Operation, responses: Json): Json {
   const byStatus = new Map<number, ProblemCode[]>()
   for (const code of problemsOf(operation))
-    for (const status of statusesOf(code)) byStatus.set(status, [...(byStatus.get(status) ?? []), code])
+    for (const status of statusesOf(code)) byStatus.getOrInsert(status, []).push(code)
   const entries = [...byStatus].map(([status, codes]) => {
     const name = [status, ...codes.toSorted()].join('.')
     responses[name] ??= refusalOf(status, codes.toSorted())

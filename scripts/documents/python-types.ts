@@ -57,8 +57,7 @@ export class PythonTypes {
     // A TypedDict would refuse the caller's own fields, such as those of a lot's item.
     if (schema.additionalProperties) return 'dict[str, Any]'
     const fields = this.#formatFields(schema, place)
-    const name = this.#nested.get(fields) ?? `_${place}`
-    this.#nested.set(fields, name)
+    const name = this.#nested.getOrInsertComputed(fields, () => `_${place}`)
     this.#defineObject(name, fields)
     return name
   }

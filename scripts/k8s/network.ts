@@ -132,7 +132,7 @@ export function networkFaults(
     for (const { host, port } of dialledBy(process)) {
       const target = targetOf({ name: host, port }, objects)
       if (typeof target === 'string') faults.add(`${workload.title}: ${host}:${port}: ${target}`)
-      else wanted.set(workload.title, (wanted.get(workload.title) ?? new Set()).add(keyOf(target)))
+      else wanted.getOrInsertComputed(workload.title, () => new Set()).add(keyOf(target))
     }
     for (const fault of outsideFaults(process, policies, objects)) faults.add(`${workload.title}: ${fault}`)
   }

@@ -243,9 +243,9 @@ export class Intents {
 
   #finish(saved: Saved): Promise<string> {
     const { id } = saved
-    const running = this.#running.get(id) ?? this.#runSteps(saved).finally(() => this.#running.delete(id))
-    this.#running.set(id, running)
-    return running
+    return this.#running.getOrInsertComputed(id, () =>
+      this.#runSteps(saved).finally(() => this.#running.delete(id)),
+    )
   }
 
   async #runSteps(from: Saved): Promise<string> {

@@ -20,9 +20,7 @@ export class UnreachableNotes {
 
   note(nodeId: number, groupId: GroupId): void {
     if (this.#notes.size === 0) this.#afterTurn(() => this.#tell())
-    const groups = this.#notes.get(nodeId)
-    if (groups === undefined) this.#notes.set(nodeId, new Set([groupId]))
-    else groups.add(groupId)
+    this.#notes.getOrInsertComputed(nodeId, () => new Set()).add(groupId)
   }
 
   #tell(): void {

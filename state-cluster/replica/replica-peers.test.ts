@@ -523,7 +523,7 @@ describe('the consistency guard', () => {
     const isByAll = (index: number): boolean => reported.get(index)?.size === 3
     const bench = await ReplicaBench.make([1, 2, 3], { checkpointMs: 2_000 })
     bench.onHash = (nodeId, index, hash) => {
-      reported.set(index, (reported.get(index) ?? new Map()).set(nodeId, hash))
+      reported.getOrInsertComputed(index, () => new Map()).set(nodeId, hash)
     }
     const leader = await leaderOf(bench)
     const [begun] = reported.keys()

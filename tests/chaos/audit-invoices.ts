@@ -52,8 +52,7 @@ export function auditInvoices(
   for (const { amount, orderId, state } of acts)
     if (state === 'taking' || state === 'refunding')
       kept.set(orderId, (kept.get(orderId) ?? 0) + (state === 'taking' ? amount : -amount))
-  const byLot = new Map<string, AuditedOrder[]>()
-  for (const order of orders) byLot.set(order.auctionId, [...(byLot.get(order.auctionId) ?? []), order])
+  const byLot = Map.groupBy(orders, (order) => order.auctionId)
   const faults: string[] = []
   for (const { auctionId, invoices, purchases } of books) {
     const ofLot = byLot.get(auctionId) ?? []

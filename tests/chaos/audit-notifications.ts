@@ -7,7 +7,7 @@
  *
  * Source: docs/reference/protocol.md, notifications; docs/internals/spec.md OUTBOX1, OUTBOX6, OUTBOX7.
  */
-import { type AuditedAuction, type Find, groupBy, type Post } from './record.ts'
+import type { AuditedAuction, Find, Post } from './record.ts'
 
 export function auditNotifications(
   auctions: readonly AuditedAuction[],
@@ -18,11 +18,11 @@ export function auditNotifications(
   for (const { recipient, id, kind, auctionId, seq, isSigned } of posts) {
     if (!isSigned) find('webhook not signed', auctionId ?? '', `${id} to ${recipient}`)
     const fact = factOf(recipient, kind, auctionId, seq)
-    came.set(fact, [...(came.get(fact) ?? []), id])
+    came.getOrInsert(fact, []).push(id)
   }
   for (const [fact, ids] of came)
     if (new Set(ids).size > 1) find('notification repeated', '', `${fact} came as ${ids.join(' and ')}`)
-  const byAuction = groupBy(posts, ({ auctionId }) => auctionId)
+  const byAuction = Map.groupBy(posts, ({ auctionId }) => auctionId)
   for (const { id, history, view } of auctions) {
     const expected = new Set<string>()
     /** The last notification for each kind and alias, which must have arrived. */

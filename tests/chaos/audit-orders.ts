@@ -52,9 +52,7 @@ export function audit(
   }
   const repeated = [...deeds].filter(([, { count }]) => count > 1)
   for (const [deed, { count }] of repeated) faults.push(`${deed} was done ${count} times`)
-  const byAuction = new Map<string, AuditedOrder[]>()
-  for (const order of orders)
-    byAuction.set(order.auctionId, [...(byAuction.get(order.auctionId) ?? []), order])
+  const byAuction = Map.groupBy(orders, (order) => order.auctionId)
   const doubled = [...byAuction].filter(([, { length }]) => length > 1)
   for (const [auctionId, { length }] of doubled) faults.push(`${auctionId} has ${length} orders`)
 

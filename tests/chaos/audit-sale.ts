@@ -51,7 +51,7 @@ function stepsOf(
     if (event.type !== 'lot_changed') continue
     const { hammerPrice, lot, status } = event
     const lotId = `${id}:${lot}`
-    steps.set(lotId, [...(steps.get(lotId) ?? []), `${status} ${hammerPrice ?? ''}`.trim()])
+    steps.getOrInsert(lotId, []).push(`${status} ${hammerPrice ?? ''}`.trim())
   }
   let hammers = 0
   for (const lotId of catalogue) {
@@ -106,8 +106,7 @@ function exposuresOf(
   for (const event of events) {
     if (!moves.has(event.type) || !('auctionId' in event)) continue
     const { auctionId, seq } = event
-    const maxima = maximaOf.get(auctionId) ?? new Map<string, number>()
-    maximaOf.set(auctionId, maxima)
+    const maxima = maximaOf.getOrInsertComputed(auctionId, () => new Map())
     const row = ownRows.get(auctionId)?.get(seq)
     if (row !== undefined) maxima.set(row.bidder, Math.max(row.amount, maxima.get(row.bidder) ?? 0))
     add(claims.get(auctionId), -1)

@@ -11,19 +11,18 @@ import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
 import type { PublicEventFrame } from '../../protocol/socket/server-frames.ts'
 import { auditNotifications } from './audit-notifications.ts'
 import { auditSale } from './audit-sale.ts'
-import {
-  type AuditedAuction,
-  type AuditedSale,
-  type BidRecord,
-  type Find,
-  type Finding,
-  groupBy,
-  type HistoryRow,
-  type Outage,
-  type Post,
-  type PrivateMessage,
-  type Rule,
-  type Watched,
+import type {
+  AuditedAuction,
+  AuditedSale,
+  BidRecord,
+  Find,
+  Finding,
+  HistoryRow,
+  Outage,
+  Post,
+  PrivateMessage,
+  Rule,
+  Watched,
 } from './record.ts'
 
 export interface AuditInput {
@@ -67,9 +66,9 @@ export function audit(input: AuditInput): Verdict {
   const find = (rule: Rule, auctionId: string, facts: string): void => {
     findings.push({ rule, auctionId, facts })
   }
-  const bidsByAuction = groupBy(input.bids, ({ auctionId }) => auctionId)
-  const watched = groupBy(input.watched, ({ auctionId }) => auctionId)
-  const privately = groupBy(input.privately, ({ auctionId }) => auctionId)
+  const bidsByAuction = Map.groupBy(input.bids, ({ auctionId }) => auctionId)
+  const watched = Map.groupBy(input.watched, ({ auctionId }) => auctionId)
+  const privately = Map.groupBy(input.privately, ({ auctionId }) => auctionId)
   const stamps = [
     ...input.watched.flatMap(({ events }) => events.map(({ serverTime }) => serverTime)),
     ...input.auctions.flatMap(({ history }) => history.map(({ serverTime }) => serverTime)),
@@ -182,7 +181,7 @@ function bidsOf(
     if (row.seq <= last) find('history out of order', id, `${row.seq} after ${last}`)
     last = row.seq
     bySeq.set(row.seq, row)
-    for (const { requestId } of row.own) rows.set(requestId, [...(rows.get(requestId) ?? []), row])
+    for (const { requestId } of row.own) rows.getOrInsert(requestId, []).push(row)
   }
   for (const [requestId, same] of rows)
     if (same.length > 1)

@@ -337,7 +337,7 @@ export function fieldOf(load: Load, { note, signal }: Pick<DrillOptions, 'note' 
     missed,
     leftOut: [],
     gap(name, ms) {
-      gaps.set(name, [...(gaps.get(name) ?? []), Math.round(ms)])
+      gaps.getOrInsert(name, []).push(Math.round(ms))
     },
     count(name, by = 1) {
       counts[name] = (counts[name] ?? 0) + by

@@ -431,8 +431,7 @@ export class Load {
     const interested = new Map<string, Set<Bidder>>()
     for (const bidder of this.bidders)
       for (const { auctionId } of bidder.bids) {
-        const those = interested.get(auctionId) ?? new Set()
-        interested.set(auctionId, those.add(bidder))
+        interested.getOrInsertComputed(auctionId, () => new Set()).add(bidder)
       }
     for (let at = 0; at < this.auctions.length; at += 8) {
       const batch = this.auctions.slice(at, at + 8).map(async ({ id, firstClosesAt }) => {
@@ -464,8 +463,14 @@ export class Load {
       for (let after: number | undefined = 0; after !== undefined;) {
         const page: Awaited<ReturnType<typeof http.bids>> = await http.bids(auctionId, { after, limit: 500 })
         for (const { seq, serverTime, bidder, highBidder, price, you } of page.bids) {
-          const row = rows.get(seq) ?? { seq, serverTime, bidder, highBidder, price, own: [] }
-          rows.set(seq, row)
+          const row = rows.getOrInsertComputed(seq, () => ({
+            seq,
+            serverTime,
+            bidder,
+            highBidder,
+            price,
+            own: [],
+          }))
           if (id !== undefined && you !== undefined)
             row.own.push({ bidder: id, amount: you.amount, requestId: you.requestId })
         }

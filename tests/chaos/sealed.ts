@@ -79,8 +79,9 @@ function hear(room: Room, codec: Codec, data: string | Uint8Array, reader: strin
   if (!('replyTo' in frame) && frame.type !== 'hello' && names(room, text)) secrets.leak('frames', text)
   if (frame.type !== 'bid_accepted') return
   const { askingBid, auctionId, price, seq } = frame
-  const same = answers.get(auctionId) ?? new Set()
-  answers.set(auctionId, same.add(`price ${price}, asking bid ${askingBid}, seq ${seq}`))
+  answers
+    .getOrInsertComputed(auctionId, () => new Set())
+    .add(`price ${price}, asking bid ${askingBid}, seq ${seq}`)
 }
 
 /** Fetches the pages that the public and the operator can read. */

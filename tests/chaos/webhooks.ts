@@ -70,11 +70,10 @@ export class WebhookReceiver {
   }
 
   #isSigned(recipient: string, { body, headers }: Received): boolean {
-    let webhook = this.#secrets.get(recipient)
-    if (webhook === undefined) {
-      webhook = new Webhook(webhookSecretOf(loadWebhookKey(this.#keyFile), recipient))
-      this.#secrets.set(recipient, webhook)
-    }
+    const webhook = this.#secrets.getOrInsertComputed(
+      recipient,
+      () => new Webhook(webhookSecretOf(loadWebhookKey(this.#keyFile), recipient)),
+    )
     try {
       webhook.verify(body, headers)
       return true

@@ -97,7 +97,7 @@ test.runIf(isLongRun)(
       const requestId = randomUUID() as RequestId
       const outcome = await bidder.placeBid({ auctionId, amount, requestId })
       expect(outcome.type).toBe('bid_accepted')
-      acknowledged.set(auctionId, [...(acknowledged.get(auctionId) ?? []), requestId])
+      acknowledged.getOrInsert(auctionId, []).push(requestId)
     }
     for (const id of [...near, ...far]) await bid(id, 100)
     const closesAt = (await desk.views(0, near)).map((view) => view.closesAt)

@@ -7,9 +7,8 @@ export class Experience {
   readonly #counts = new Map<string, Record<Effect, number>>()
 
   record(situation: string, effect: Effect): void {
-    const counts = this.#counts.get(situation) ?? { refused: 0, continued: 0, ended: 0 }
+    const counts = this.#counts.getOrInsert(situation, { refused: 0, continued: 0, ended: 0 })
     counts[effect] += 1
-    this.#counts.set(situation, counts)
   }
 
   /** The chance that the operation ends the lot unless it is refused. One that is always refused is slowly given up. */

@@ -126,9 +126,7 @@ export class Ledger {
       if (!isPublic(event)) this.#keep({ position: firstPosition + at, event })
     }
     for (const event of publicEvents) {
-      const own = this.events.get(event.auctionId)
-      if (own === undefined) this.events.set(event.auctionId, [event])
-      else own.push(event)
+      this.events.getOrInsert(event.auctionId, []).push(event)
     }
     this.#auditor.apply(
       index,

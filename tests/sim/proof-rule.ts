@@ -54,8 +54,7 @@ export class ProofRule {
       )
     const size = state.group.eventsMade - base
     const leaves = this.#leaves.slice(0, size)
-    const root = this.#roots.get(size) ?? rootOf(leaves)
-    this.#roots.set(size, root)
+    const root = this.#roots.getOrInsertComputed(size, () => rootOf(leaves))
     const isRight =
       ledger.size === size &&
       areEqual(ledger.rootAt(size), root) &&

@@ -122,9 +122,7 @@ class FakeAuction {
   }
 
   #alias(bidder: string): string {
-    const alias = this.#aliases.get(bidder) ?? `bidder-${this.#aliases.size + 1}`
-    this.#aliases.set(bidder, alias)
-    return alias
+    return this.#aliases.getOrInsertComputed(bidder, () => `bidder-${this.#aliases.size + 1}`)
   }
 
   manage(action: string): void {

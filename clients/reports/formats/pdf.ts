@@ -22,9 +22,7 @@ function groupRows(batch: Batch): readonly (readonly Row[])[] {
   const groups = new Map<string, Row[]>()
   for (const row of batch.rows) {
     const key = `${readCell(batch, row, batch.report.statement?.party)} ${readCell(batch, row, 'currency')}`
-    const rows = groups.get(key) ?? []
-    rows.push(row)
-    groups.set(key, rows)
+    groups.getOrInsert(key, []).push(row)
   }
   return [...groups.keys()].sort().map((key) => groups.get(key) as Row[])
 }

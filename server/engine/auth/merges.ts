@@ -31,7 +31,7 @@ export class Merges {
 
   add(merge: Merge): void {
     this.#byId.set(merge.fromId, merge)
-    this.#byTarget.set(merge.intoId, (this.#byTarget.get(merge.intoId) ?? new Set()).add(merge.fromId))
+    this.#byTarget.getOrInsertComputed(merge.intoId, () => new Set()).add(merge.fromId)
     for (const listener of this.listeners) listener(merge)
   }
 

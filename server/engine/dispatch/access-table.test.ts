@@ -72,7 +72,7 @@ test('PERMIT1 every operation gives every kind of caller the recorded status and
       const sent = await server.send(caller, method, path, body)
       checkCommands(row, caller, sent, server.cluster.applied, Object(body).dryRun === true)
       const outcome = describeOutcome(row, sent)
-      outcomes.set(outcome, [...(outcomes.get(outcome) ?? []), caller])
+      outcomes.getOrInsert(outcome, []).push(caller)
       if (method !== 'GET' && sent.status < 400) scene = new Scene(server)
     }
     const cells = [...outcomes].map(

@@ -27,7 +27,7 @@ export class KeyIndex<Item> {
     if (known.length === used.size && known.every((key) => used.has(key))) return
 
     for (const key of known) if (!used.has(key)) this.#remove(item, key)
-    for (const key of used) this.#byKey.set(key, (this.#byKey.get(key) ?? new Set<Item>()).add(item))
+    for (const key of used) this.#byKey.getOrInsertComputed(key, () => new Set()).add(item)
     this.#keysOf.set(item, [...used])
   }
 

@@ -108,8 +108,10 @@ export class ReadRegistry {
   /** Finds or creates a read. Add its reader before the first run, so that no change can fall between the two. */
   open(definition: ReadDefinition): LiveRead {
     const { clock } = this.#context
-    const read = this.#reads.get(definition.key) ?? new LiveRead(definition, clock, this.#execute)
-    this.#reads.set(definition.key, read)
+    const read = this.#reads.getOrInsertComputed(
+      definition.key,
+      () => new LiveRead(definition, clock, this.#execute),
+    )
     this.#kept.delete(read)
     if (read.chargedBytes === 0) setCharge(read, estimateBytes(read, 0))
     if (this.#cancelTick === undefined) this.#scheduleTick(clock.monotonicMs())

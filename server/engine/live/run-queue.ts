@@ -65,9 +65,8 @@ class Lane {
 
   add(client: string, run: Job['run']): void {
     const addedMs = this.#clock.monotonicMs()
-    const line = this.#lines.get(client) ?? { sinceMs: addedMs, jobs: [] }
+    const line = this.#lines.getOrInsertComputed(client, () => ({ sinceMs: addedMs, jobs: [] }))
     line.jobs.push({ addedMs, run })
-    this.#lines.set(client, line)
     if (this.#workerCount < Math.min(concurrentTurns, this.#lines.size + this.#unfinished.size))
       void this.#serve()
   }

@@ -23,7 +23,7 @@ export class Timetable<Item> {
     if (this.isDueBy(item, tick)) return
     this.delete(item)
     this.#tickOf.set(item, tick)
-    this.#byTick.set(tick, (this.#byTick.get(tick) ?? new Set<Item>()).add(item))
+    this.#byTick.getOrInsertComputed(tick, () => new Set()).add(item)
   }
 
   delete(item: Item): void {

@@ -199,9 +199,8 @@ export class Topics {
   }
 
   #encode(topic: string, result: RunResult): EncodedFrame {
-    const frame =
-      this.#frames.get(result) ?? encodeServerFrame({ type: 'pushed', topic, value: JSON.parse(result.body) })
-    this.#frames.set(result, frame)
-    return frame
+    return this.#frames.getOrInsertComputed(result, () =>
+      encodeServerFrame({ type: 'pushed', topic, value: JSON.parse(result.body) }),
+    )
   }
 }

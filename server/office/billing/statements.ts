@@ -158,8 +158,7 @@ function describeAccount(
 function listUnmatched(lots: readonly NamingLot[]): UnmatchedBody[] {
   const byText = new Map<string, { readonly first: NamingLot; readonly numbers: Set<string> }>()
   for (const one of lots.toSorted(byLot)) {
-    const entry = byText.get(one.text) ?? { first: one, numbers: new Set() }
-    byText.set(one.text, entry)
+    const entry = byText.getOrInsertComputed(one.text, () => ({ first: one, numbers: new Set() }))
     entry.numbers.add(one.lot ?? one.auctionId)
   }
   return [...byText.values()].map(({ first: { matches, text }, numbers }) => ({

@@ -180,9 +180,7 @@ class Matcher {
     )
     for (const person of new Map([...roster.people, ...claimants].map((one) => [one.id, one])).values()) {
       const key = orderedNameKey(person.name)
-      const namesakes = this.#byName.get(key) ?? []
-      namesakes.push(person)
-      this.#byName.set(key, namesakes)
+      this.#byName.getOrInsert(key, []).push(person)
     }
   }
 

@@ -22,7 +22,7 @@ beforeAll(async () => {
     deriveSecret: (id: string) => `secret of ${id}`,
     close: () => undefined,
     async post({ url }: { url: string }, _: string, body: string) {
-      received.set(url, [...(received.get(url) ?? []), JSON.parse(body).data])
+      received.getOrInsert(url, []).push(JSON.parse(body).data)
       return undefined
     },
   }

@@ -44,7 +44,7 @@ export async function completeOrders(
     )
     const byLot = new Map<string, PurchaseView[]>()
     for await (const { purchases } of pages)
-      for (const one of purchases) byLot.set(one.auctionId, [...(byLot.get(one.auctionId) ?? []), one])
+      for (const one of purchases) byLot.getOrInsert(one.auctionId, []).push(one)
     return byLot
   })
 

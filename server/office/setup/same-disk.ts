@@ -12,8 +12,9 @@ export function createSameDiskCheck(dataDir: string, clock: Clock): (location: s
   const compare = async (folder: string): Promise<boolean> =>
     (await stat(folder)).dev === (await stat(dataDir)).dev
   return (location) => {
-    const work = pending.get(location) ?? compare(location).finally(() => pending.delete(location))
-    pending.set(location, work)
+    const work = pending.getOrInsertComputed(location, () =>
+      compare(location).finally(() => pending.delete(location)),
+    )
     return withDeadline({ work, deadlineMs, what: 'comparing disks', clock }).catch(() => false)
   }
 }

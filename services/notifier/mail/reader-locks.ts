@@ -14,8 +14,7 @@ export class ReaderLocks {
     if (seller === undefined) return () => undefined
 
     const key = `${recipient} ${messageRules[kind].queue}`
-    const lock = this.#locks.get(key) ?? new Mutex()
-    this.#locks.set(key, lock)
+    const lock = this.#locks.getOrInsertComputed(key, () => new Mutex())
     await lock.acquire()
     return () => {
       lock.release()

@@ -37,8 +37,7 @@ export class Leaders {
 
   /** Records that a node forwards to this leader, or with `undefined` that it does not. */
   setOffer(node: NodeLink, groupId: GroupId, view: LeaderView | undefined): void {
-    const offers = this.#offers.get(groupId) ?? new Map<NodeLink, LeaderView>()
-    this.#offers.set(groupId, offers)
+    const offers = this.#offers.getOrInsertComputed(groupId, () => new Map())
     if (view === undefined) offers.delete(node)
     else offers.set(node, view)
   }

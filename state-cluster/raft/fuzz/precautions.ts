@@ -73,8 +73,7 @@ export class Precautions {
     }
     if (before === undefined || term > before.term) this.#votes.set(id, { term, candidate })
     const key = `${term}/${candidate}`
-    const voters = this.#voters.get(key) ?? new Set<number>()
-    this.#voters.set(key, voters.add(id))
+    this.#voters.getOrInsertComputed(key, () => new Set()).add(id)
   }
 
   /** A node has taken on a configuration. */

@@ -139,7 +139,7 @@ class Checker {
       if (isOpenBid(command, reply)) this.#bidsOf(command['auctionId']).set(requestId, reply['seq'] as number)
       if (isLeftBid(command, reply)) {
         const auctionId = command['auctionId'] as string
-        this.#left.set(auctionId, (this.#left.get(auctionId) ?? new Set()).add(String(command['subject'])))
+        this.#left.getOrInsertComputed(auctionId, () => new Set()).add(String(command['subject']))
       }
     }
     this.#takeLeftBids(events as Line[])
@@ -148,8 +148,7 @@ class Checker {
         auction?: { price?: number }
         secret?: { requestId: string }
       }
-      const own = this.#events.get(event['auctionId'] as string) ?? []
-      this.#events.set(event['auctionId'] as string, own)
+      const own = this.#events.getOrInsert(event['auctionId'] as string, [])
       own.push({
         seq: seq as number,
         type,
@@ -179,12 +178,7 @@ class Checker {
   }
 
   #bidsOf(auctionId: unknown): Map<string, number> {
-    let bids = this.#bids.get(auctionId as string)
-    if (bids === undefined) {
-      bids = new Map()
-      this.#bids.set(auctionId as string, bids)
-    }
-    return bids
+    return this.#bids.getOrInsertComputed(auctionId as string, () => new Map())
   }
 
   /** Checks that an answered request is in the log with that reply, and that a refused one is not. */
@@ -261,8 +255,7 @@ class Checker {
     const seen = new Map<string, { untilMs: number; seq: number }[]>()
     const add = (auctionId: unknown, untilMs: number, seq: unknown): void => {
       if (typeof seq !== 'number' || untilMs === Number.POSITIVE_INFINITY) return
-      const own = seen.get(auctionId as string) ?? []
-      seen.set(auctionId as string, own)
+      const own = seen.getOrInsert(auctionId as string, [])
       own.push({ untilMs, seq })
     }
     const later: { auctionId: unknown; fromMs: number; seq: number }[] = []

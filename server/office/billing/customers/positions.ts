@@ -175,9 +175,7 @@ export function createAgeCounter(nowMs: number, timeZone: string): (item: Item) 
   const days = new Map<number, number>()
   const findDay = (atMs: number): number => {
     const quarter = Math.floor(atMs / 900_000)
-    const day = days.get(quarter) ?? Date.parse(formatLocalDate(atMs, timeZone)) / 86_400_000
-    days.set(quarter, day)
-    return day
+    return days.getOrInsertComputed(quarter, () => Date.parse(formatLocalDate(atMs, timeZone)) / 86_400_000)
   }
   return (item) => (hasDueDate(item) ? Math.max(0, findDay(nowMs) - findDay(item.atMs)) : 0)
 }

@@ -153,7 +153,7 @@ async function readWrittenBids({ cluster }: Call, saleId: SaleId): Promise<Map<A
     cluster.read(reads.writtenBids, { saleId, limit: 100, ...(after !== undefined && { after }) }),
   )
   for await (const page of pages) {
-    for (const bid of page?.bids ?? []) byLot.set(bid.auctionId, [...(byLot.get(bid.auctionId) ?? []), bid])
+    for (const bid of page?.bids ?? []) byLot.getOrInsert(bid.auctionId, []).push(bid)
   }
   return byLot
 }

@@ -49,9 +49,7 @@ export class Shelf {
     for (const tag of terms.tags) this.tagCounts.set(tag, (this.tagCounts.get(tag) ?? 0) + 1)
 
     for (const word of collectLotWords(terms)) {
-      const ordinals = this.ordinalsByWord.get(word) ?? new OrderedSet<number>()
-      ordinals.add(ordinal)
-      this.ordinalsByWord.set(word, ordinals)
+      this.ordinalsByWord.getOrInsertComputed(word, () => new OrderedSet<number>()).add(ordinal)
     }
   }
 
@@ -114,9 +112,7 @@ export class ByWord {
   add(auction: Auction): void {
     if (isPractice(auction.id)) return
     const saleId = lotOfId(auction.id)?.saleId
-    const shelf = this.shelves.get(saleId) ?? new Shelf(saleId)
-    shelf.add(auction)
-    this.shelves.set(saleId, shelf)
+    this.shelves.getOrInsertComputed(saleId, () => new Shelf(saleId)).add(auction)
   }
 
   /** The auction must have the title and the tags with which it was added. */

@@ -30,7 +30,7 @@ export class InterestsByWord {
 
     const filed = { interest, words, keys }
     this.byInterest.set(interest, filed)
-    for (const key of keys) this.byWord.set(key, (this.byWord.get(key) ?? new Set()).add(filed))
+    for (const key of keys) this.byWord.getOrInsertComputed(key, () => new Set()).add(filed)
   }
 
   remove(interest: string): void {

@@ -131,7 +131,7 @@ export class NumberIndex<Buyer extends Holder> {
 
   add(buyer: Buyer): void {
     for (const ending of listEndings(buyer))
-      this.byEnding.set(ending, (this.byEnding.get(ending) ?? new Set<Buyer>()).add(buyer))
+      this.byEnding.getOrInsertComputed(ending, () => new Set()).add(buyer)
   }
 
   delete(buyer: Buyer): void {

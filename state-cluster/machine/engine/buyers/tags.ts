@@ -74,12 +74,7 @@ export class Tags {
   }
 
   private getOrAdd(name: string): Tag {
-    let tag = this.byName.get(name)
-    if (tag === undefined) {
-      tag = { name, auctions: {}, buyers: undefined, uses: 0 }
-      this.byName.set(name, tag)
-    }
-    return tag
+    return this.byName.getOrInsertComputed(name, () => ({ name, auctions: {}, buyers: undefined, uses: 0 }))
   }
 }
 

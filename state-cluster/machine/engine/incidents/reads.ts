@@ -68,12 +68,7 @@ const incidents: Read<{ readonly groupId: GroupId }, readonly IncidentView[]> = 
   dependsOn: (_, open) =>
     open.length === 0 ? [keys.incidents] : [keys.incidents, keys.listings, keys.sales],
   run: ({ state }) => {
-    const byId = new Map<string, Incident[]>()
-    for (const one of state.incidents.open) {
-      const records = byId.get(one.id) ?? []
-      records.push(one)
-      byId.set(one.id, records)
-    }
+    const byId = Map.groupBy(state.incidents.open, (one) => one.id)
     return [...byId.values()].map((records) => viewIncident(state, records))
   },
 })

@@ -200,8 +200,7 @@ export class Book {
 
   part<Part>(definition: BookPart<Part>): Part {
     this.parts ??= new Map()
-    const kept = this.parts.get(definition) ?? { part: definition.create(), folded: 0 }
-    this.parts.set(definition, kept)
+    const kept = this.parts.getOrInsertComputed(definition, () => ({ part: definition.create(), folded: 0 }))
     while (kept.folded < this.events.length)
       definition.fold(kept.part as Part, this.events[kept.folded++] as BookEvent)
     return kept.part as Part

@@ -65,10 +65,9 @@ export function joinChanges(changes: readonly BookChange[]): BookChange[] {
   const joined = new Map<string, BookChange & { personIds: SubjectId[]; recordIds: string[] }>()
   for (const change of changes) {
     const kind = `${change.bookId} ${change.isCheckout} ${change.changesPaddles}`
-    const all = joined.get(kind) ?? { ...change, personIds: [], recordIds: [] }
+    const all = joined.getOrInsertComputed(kind, () => ({ ...change, personIds: [], recordIds: [] }))
     all.personIds.push(...change.personIds)
     all.recordIds.push(...change.recordIds)
-    joined.set(kind, all)
   }
   return [...joined.values()]
 }

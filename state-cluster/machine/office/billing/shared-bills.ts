@@ -42,8 +42,7 @@ const joinedBills: BookPart<Map<SubjectId, Set<SubjectId>>> = {
   create: () => new Map(),
   fold(byMember, event) {
     if (event.type !== 'bill_shared') return
-    const payerIds = byMember.get(event.bidderId) ?? new Set()
-    byMember.set(event.bidderId, payerIds.add(event.payerId))
+    byMember.getOrInsertComputed(event.bidderId, () => new Set()).add(event.payerId)
   },
 }
 

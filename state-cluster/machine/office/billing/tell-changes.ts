@@ -41,8 +41,7 @@ interface Difference {
 export function tellChanges(context: ApplyContext): void {
   const { books } = context.state
   const byBook = new Map<BookEvent['bookId'], Set<BookEvent>>()
-  for (const event of books.written)
-    byBook.set(event.bookId, (byBook.get(event.bookId) ?? new Set()).add(event))
+  for (const event of books.written) byBook.getOrInsertComputed(event.bookId, () => new Set()).add(event)
 
   for (const [bookId, written] of byBook) {
     const book = books.getAny(bookId)

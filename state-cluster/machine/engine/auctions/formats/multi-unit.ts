@@ -95,10 +95,9 @@ function allocationsOf(filled: readonly Filled[], priceOf: (offer: Offer) => Amo
   const byBidder = new Map<BidderFacts, { bidder: BidderFacts; quantity: number; total: Amount }>()
   for (const { offer, quantity } of filled) {
     const { bidder } = offer
-    const own = byBidder.get(bidder) ?? { bidder, quantity: 0, total: 0 }
+    const own = byBidder.getOrInsertComputed(bidder, () => ({ bidder, quantity: 0, total: 0 }))
     own.quantity += quantity
     own.total += quantity * priceOf(offer)
-    byBidder.set(bidder, own)
   }
   return [...byBidder.values()]
 }

@@ -227,9 +227,10 @@ export class Sales {
   }
 
   block(bidderId: SubjectId, block: Block): void {
-    const row = this.blocks.get(bidderId) ?? this.dropped.revive(new BlockRow(bidderId, block))
+    const row = this.blocks.getOrInsertComputed(bidderId, () =>
+      this.dropped.revive(new BlockRow(bidderId, block)),
+    )
     row.block = block
-    this.blocks.set(bidderId, row)
     this.blockedIds.add(bidderId)
     this.changes.touch(row)
   }

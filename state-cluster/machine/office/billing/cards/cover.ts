@@ -57,9 +57,7 @@ export function coverOf(book: Book, payerId: SubjectId): Cover {
   const known = remembered.get(book)
   const covers = known?.events === events ? known.covers : new Map<SubjectId, Cover>()
   if (covers !== known?.covers) remembered.set(book, { events, covers })
-  const cover = covers.get(payerId) ?? computeCover(book, payerId)
-  covers.set(payerId, cover)
-  return cover
+  return covers.getOrInsertComputed(payerId, () => computeCover(book, payerId))
 }
 
 function computeCover(book: Book, payerId: SubjectId): Cover {
@@ -147,7 +145,7 @@ export function listPrepaid(book: Book, payerId: SubjectId): Payment[] {
       .filter((one) => !one.hasUnknownCharges)
       .map(lotOf),
   )
-  return held.filter((one) => [...one.lots].some((lot) => lots.has(lot)))
+  return held.filter((one) => !one.lots.isDisjointFrom(lots))
 }
 
 /** The prepayments for lots that the payer no longer has. No invoice takes them unless staff apply them, or the lot is bought again. */
@@ -155,7 +153,7 @@ export function listUnapplied(book: Book, payerId: SubjectId): Payment[] {
   const held = cardsOf(book).byPayer.get(payerId)?.payments.filter(isPrepayment) ?? []
   if (held.length === 0) return held
   const lots = new Set(livePurchasesOf(book, payerId).map(lotOf))
-  return held.filter((one) => ![...one.lots].some((lot) => lots.has(lot)))
+  return held.filter((one) => one.lots.isDisjointFrom(lots))
 }
 
 export const sumPayments = (payments: readonly Payment[]): Amount =>

@@ -99,9 +99,7 @@ export class CardRecords {
   }
 
   private open(payerId: SubjectId): Payer {
-    const payer = this.byPayer.get(payerId) ?? { attempts: [], payments: [] }
-    this.byPayer.set(payerId, payer)
-    return payer
+    return this.byPayer.getOrInsertComputed(payerId, () => ({ attempts: [], payments: [] }))
   }
 
   private addAttempt(last: AttemptRecorded): void {

@@ -281,8 +281,7 @@ class Accounts {
   }
 
   private open(id: SubjectId): ConsignorAccount {
-    const account = this.byConsignor.get(id) ?? new ConsignorAccount(id)
-    this.byConsignor.set(id, account)
+    const account = this.byConsignor.getOrInsertComputed(id, () => new ConsignorAccount(id))
     if (!this.opened.has(account)) this.opened.set(account, { due: account.due, paidOut: account.paidOut })
     return account
   }

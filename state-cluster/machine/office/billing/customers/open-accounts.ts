@@ -172,7 +172,7 @@ export class OpenAccounts {
     const place = placeAccount(mark.bookId, mark.personId)
     this.byPlace.set(place, row)
     this.places.add(place)
-    this.byPerson.set(mark.personId, (this.byPerson.get(mark.personId) ?? new Set<string>()).add(place))
+    this.byPerson.getOrInsertComputed(mark.personId, () => new Set()).add(place)
     return row
   }
 }

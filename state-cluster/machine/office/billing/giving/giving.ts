@@ -136,8 +136,7 @@ export class Giving {
     if (isSpent(line)) return
     this.totals[kind === 'item' ? 'item' : 'donation'].add(line, sign)
     if (offeringId !== undefined) {
-      const tally = this.tallies.get(offeringId) ?? new Tally()
-      this.tallies.set(offeringId, tally)
+      const tally = this.tallies.getOrInsertComputed(offeringId, () => new Tally())
       tally.add(line, sign)
     }
     if (kind === 'item') return

@@ -63,9 +63,7 @@ export class LotDebts {
   }
 
   findPosition(payerId: SubjectId): PayerPosition {
-    const position = this.positions.get(payerId) ?? findPosition(this.book, payerId)
-    this.positions.set(payerId, position)
-    return position
+    return this.positions.getOrInsertComputed(payerId, () => findPosition(this.book, payerId))
   }
 
   /** For a corrected line: what the lines from its earlier invoice cost, less the money that came with them. */

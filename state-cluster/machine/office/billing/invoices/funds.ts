@@ -123,8 +123,7 @@ class Funds {
     if (this.byInvoice.get(invoiceId)?.push(fund) === undefined) this.byInvoice.set(invoiceId, [fund])
 
     const { paidBy } = origin.first
-    if (paidBy !== undefined)
-      this.byPartner.set(paidBy, (this.byPartner.get(paidBy) ?? new Set<string>()).add(invoiceId))
+    if (paidBy !== undefined) this.byPartner.getOrInsertComputed(paidBy, () => new Set()).add(invoiceId)
     return fund
   }
 

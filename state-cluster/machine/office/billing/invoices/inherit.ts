@@ -26,7 +26,7 @@ const moves: BookPart<Moves> = {
     if (event.type !== 'purchase_moved') return
     const { auctionId, bidderId, isExempt, purchaseId } = event
     purchaseIds.add(purchaseId)
-    exemptions.set(bidderId, (exemptions.get(bidderId) ?? new Map()).set(auctionId, isExempt))
+    exemptions.getOrInsertComputed(bidderId, () => new Map()).set(auctionId, isExempt)
   },
 }
 

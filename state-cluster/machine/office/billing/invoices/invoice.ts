@@ -336,7 +336,7 @@ export class Invoices {
     const { purchases } = this.open(purchase.payerId)
     if (purchase.hasUnknownCharges) return
     const supplier = supplierOf(purchase)
-    purchases.set(supplier, (purchases.get(supplier) ?? new Map()).set(purchase.id, purchase))
+    purchases.getOrInsertComputed(supplier, () => new Map()).set(purchase.id, purchase)
   }
 
   private dropPurchase(purchase: LotLine): void {

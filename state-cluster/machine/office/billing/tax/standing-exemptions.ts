@@ -102,9 +102,8 @@ export class StandingExemptions {
   }
 
   private put({ decisions, personId }: ValueOf<typeof exemptionRow>): ExemptionRow {
-    const row = this.rows.get(personId) ?? new ExemptionRow(personId)
+    const row = this.rows.getOrInsertComputed(personId, () => new ExemptionRow(personId))
     row.decisions = decisions
-    this.rows.set(personId, row)
     return row
   }
 }

@@ -175,8 +175,7 @@ export class PrivateRows {
 
   private index(row: PrivateRow): void {
     const { unboundKey } = row
-    if (unboundKey !== undefined)
-      this.unbound.set(unboundKey, (this.unbound.get(unboundKey) ?? new Set<AuctionId>()).add(row.id))
+    if (unboundKey !== undefined) this.unbound.getOrInsertComputed(unboundKey, () => new Set()).add(row.id)
 
     this.byId.set(row.id, row)
     if (row.endedPosition > 0) this.archived.add(row)

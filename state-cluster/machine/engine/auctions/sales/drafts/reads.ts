@@ -264,9 +264,7 @@ const catalogue = readOfGroup({
 const hashesOfTerms = new WeakMap<AuctionTerms, string>()
 
 function hashTerms(terms: AuctionTerms): string {
-  const hash = hashesOfTerms.get(terms) ?? hexOf(hashPlain(0, auctionTerms.encode(terms)))
-  hashesOfTerms.set(terms, hash)
-  return hash
+  return hashesOfTerms.getOrInsertComputed(terms, () => hexOf(hashPlain(0, auctionTerms.encode(terms))))
 }
 
 /** Changes whenever a draft lot of the sale is added, edited, renumbered or removed. All replicas agree on it. */
