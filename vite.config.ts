@@ -3,6 +3,7 @@
  *
  * Invariant: nothing is inlined, so that the page runs under `default-src 'self'`.
  */
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { defineConfig, type Plugin } from 'vite'
 
@@ -29,7 +30,7 @@ const retryImports: Plugin = {
   load: {
     filter: { id: /vite\/preload-helper/ },
     handler() {
-      const loader = fileURLToPath(new URL('clients/web/base/load-code.ts', import.meta.url))
+      const loader = join(import.meta.dirname, 'clients/web/base/load-code.ts')
       return `export { loadCode as __vitePreload } from ${JSON.stringify(loader)}`
     },
   },

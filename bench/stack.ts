@@ -5,7 +5,7 @@
  * Both sides have the same durability. On one node, a bid is answered once it is on that disk. On three, one server answers once
  * two of the three disks have it. The same load generator sends the same bids to both, in alternating rounds.
  */
-import { fileURLToPath } from 'node:url'
+import { join } from 'node:path'
 import { range } from 'es-toolkit'
 import { Child } from './child.ts'
 import { isMissing } from './contender.ts'
@@ -29,7 +29,7 @@ const warmUpMs = 3_000
 
 const watchedLot = 'One lot, 1,000 watchers'
 const manyLots = '1,000 lots'
-const stackServer = fileURLToPath(new URL('peers/stack-server.ts', import.meta.url))
+const stackServer = join(import.meta.dirname, 'peers/stack-server.ts')
 
 interface System {
   readonly name: string

@@ -2,7 +2,7 @@
  * Controls a load generator process from a benchmark. Send it one command at a time. It exits with the
  * benchmark.
  */
-import { fileURLToPath } from 'node:url'
+import { join } from 'node:path'
 import { Child } from '../child.ts'
 import type { TimedBid } from './delivery.ts'
 import type {
@@ -25,7 +25,7 @@ import type {
   WatchOrder,
 } from './orders.ts'
 
-const processFile = fileURLToPath(new URL('process.ts', import.meta.url))
+const processFile = join(import.meta.dirname, 'process.ts')
 
 export class LoadProcess {
   readonly #child: Child

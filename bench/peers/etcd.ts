@@ -6,7 +6,6 @@ import { type ChildProcess, type ChildProcessByStdio, execFileSync, spawn } from
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Readable, Writable } from 'node:stream'
-import { fileURLToPath } from 'node:url'
 import { once } from 'es-toolkit'
 import { freePort, removeFolder, temporaryFolder, until } from '../../tests/support/processes.ts'
 import type { Contender, Peer } from '../contender.ts'
@@ -17,7 +16,7 @@ const nodeCount = 3
 
 /** Returns the path of the program. The first build on a machine takes a few minutes. */
 const buildProgram = once((): string => {
-  const program = fileURLToPath(new URL('../../node_modules/.cache/etcd', import.meta.url))
+  const program = join(import.meta.dirname, '../../node_modules/.cache/etcd')
   const cwd = new URL('etcd', import.meta.url)
   execFileSync('go', ['build', '-buildvcs=false', '-o', program, '.'], { cwd })
   return program

@@ -1,14 +1,13 @@
 /** Reads the result files, and writes the pages that are built from them. */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { replaceHeadlines } from './headlines.ts'
 import { buildPages } from './page.ts'
 import { svgOf } from './picture.ts'
 import { type ResultFile, readResults } from './results.ts'
 
-const results = fileURLToPath(new URL('../results', import.meta.url))
-const docs = fileURLToPath(new URL('../../docs', import.meta.url))
+const results = join(import.meta.dirname, '../results')
+const docs = join(import.meta.dirname, '../../docs')
 const pictureFolder = join(docs, 'reference', 'performance')
 export const pageFile: string = `${pictureFolder}.md`
 export const experimentsFile: string = join(docs, 'reference', 'experiments.md')

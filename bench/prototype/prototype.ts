@@ -4,15 +4,14 @@
  * It has no rules, elections or state, so comparing with it shows what the rest of Martillo costs.
  */
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { freePort, removeFolder, temporaryFolder } from '../../tests/support/processes.ts'
 import { Child } from '../child.ts'
 import type { Contender } from '../contender.ts'
 import { LoadProcess } from '../load/load.ts'
 import { cpuMsOf } from '../usage.ts'
 
-const nodeFile = fileURLToPath(new URL('node.ts', import.meta.url))
-const serverFile = fileURLToPath(new URL('server.ts', import.meta.url))
+const nodeFile = join(import.meta.dirname, 'node.ts')
+const serverFile = join(import.meta.dirname, 'server.ts')
 
 export async function openPrototype(bidders: number): Promise<Contender> {
   const folder = temporaryFolder()

@@ -7,7 +7,6 @@
  * and their bids are timed.
  */
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { pick } from 'es-toolkit'
 import type { HouseHttp } from '../../clients/core/index.ts'
 import { houseHttp } from '../../tests/support/bidder.ts'
@@ -141,7 +140,7 @@ class RoomRig {
       version: build.version,
       operatorToken: operatorToken(),
     }
-    const file = fileURLToPath(new URL('guests.ts', import.meta.url))
+    const file = join(import.meta.dirname, 'guests.ts')
     const [guests] = await Child.start(
       file,
       [JSON.stringify(setting)],

@@ -1,7 +1,6 @@
 /** Tests rehearsals of small sales against a fake server, including malformed files. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { writeWorkbook } from '../spreadsheets/tables/write.ts'
 import { readIncrementsFile } from './rehearsal/increments-file.ts'
@@ -10,7 +9,7 @@ import { FakeHouse, operatorToken } from './testing/fake-house.ts'
 import { type Ran, startVerb, temporaryFolder } from './testing/harness.ts'
 
 const folder = temporaryFolder()
-const smallSale = fileURLToPath(new URL('testdata/small-sale.csv', import.meta.url))
+const smallSale = join(import.meta.dirname, 'testdata/small-sale.csv')
 const head = 'auctionid,item,days,openbid,price,bidtime,bidder,bid'
 let house: FakeHouse
 

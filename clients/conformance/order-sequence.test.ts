@@ -8,7 +8,6 @@ import { randomUUID } from 'node:crypto'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { chunk, intersection, range } from 'es-toolkit'
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
@@ -277,7 +276,7 @@ test('WIRE6 an order that shares a batch learns of its own ignored fields', { ti
 })
 
 async function runPython(program: string, ...args: readonly string[]): Promise<string> {
-  const env = { PYTHONPATH: fileURLToPath(new URL('../python/src', import.meta.url)) }
+  const env = { PYTHONPATH: join(import.meta.dirname, '../python/src') }
   return (await promisify(execFile)(python, ['-B', '-c', program, ...args], { env })).stdout
 }
 

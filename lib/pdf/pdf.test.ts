@@ -2,7 +2,6 @@
 
 import { execFileSync } from 'node:child_process'
 import { createRequire } from 'node:module'
-import { fileURLToPath } from 'node:url'
 import PdfDocument from 'pdfkit'
 import { getDocumentProxy } from 'unpdf'
 import { expect, test } from 'vitest'
@@ -104,7 +103,7 @@ test('a missing glyph is reported once, and an extra font supplies it', async ()
 })
 
 test('only font files are accepted as fonts', async () => {
-  const source = fileURLToPath(import.meta.url)
+  const source = import.meta.filename
   expect([mathFont, source, '/no/such.ttf', '/'].map(isFontFile)).toEqual([true, false, false, false])
   await expect(render({}, [source])).rejects.toThrow('cannot read the font')
 })

@@ -5,11 +5,11 @@
  * Each pod must exit on its own with the documented code and message, and leave its data unchanged.
  */
 import { readFileSync } from 'node:fs'
-import { fileURLToPath } from 'node:url'
+import { join } from 'node:path'
 import type { Mistake, Pod } from './pod.ts'
 import type { RunningSite } from './site.ts'
 
-const page = fileURLToPath(new URL('../../docs/operating/running.md', import.meta.url))
+const page = join(import.meta.dirname, '../../docs/operating/running.md')
 
 interface Wrong extends Mistake {
   /** Text that must appear in both the error message and the table. */
@@ -50,7 +50,7 @@ const ofServer: readonly Wrong[] = [
 /** The first column of the table, as patterns. */
 function rowsOf(text: string): readonly RegExp[] {
   return [...text.matchAll(/^\| `([^`]+)`(?:, in the log)? \|/gm)].map(([, row = '']) => {
-    const parts = row.split(/…|\d+/).map((part) => part.replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&'))
+    const parts = row.split(/…|\d+/).map(RegExp.escape)
     return new RegExp(parts.join('.*'))
   })
 }

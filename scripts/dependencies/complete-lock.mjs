@@ -11,10 +11,10 @@
  */
 import { spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
-import { fileURLToPath } from 'node:url'
+import { join } from 'node:path'
 import { findMovingDependencies } from './lock-ranges.mjs'
 
-const path = fileURLToPath(new URL('../../package-lock.json', import.meta.url))
+const path = join(import.meta.dirname, '../../package-lock.json')
 const lock = JSON.parse(readFileSync(path, 'utf8'))
 const { packages } = lock
 

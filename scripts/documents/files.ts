@@ -5,7 +5,7 @@
  * is the date of its last change. Source: docs/operating/compatibility.md, "What we promise".
  */
 import { readFileSync } from 'node:fs'
-import { fileURLToPath } from 'node:url'
+import { join } from 'node:path'
 import {
   type NotificationKind,
   notificationKinds,
@@ -20,7 +20,7 @@ import { pythonCodes } from './python.ts'
 import { generatePythonCalls } from './python-calls.ts'
 import { type Json, schemaOf } from './schemas.ts'
 
-const root = fileURLToPath(new URL('../..', import.meta.url))
+const root = join(import.meta.dirname, '../..')
 /** The folder from which the server serves its documents. */
 const served = 'clients/web/public'
 
@@ -31,7 +31,7 @@ const withVersion = (document: Json, version: string): Json => ({
   info: { ...(document['info'] as Json), version },
 })
 
-export const textAt = (path: string): string => readFileSync(root + path, 'utf8')
+export const textAt = (path: string): string => readFileSync(join(root, path), 'utf8')
 
 /** Returns a document's text. If the content has changed, its version becomes `day` (such as 2026-12-21). */
 function dated(path: string, document: Json, day: string): string {

@@ -6,7 +6,6 @@
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { partition } from 'es-toolkit'
 import * as contract from '../../protocol/limits.ts'
 import { allowances, slotsQuick, slotsSlow } from '../../services/notifier/destination-limits.ts'
@@ -24,7 +23,7 @@ interface Source {
   readonly text: string
 }
 
-const root = fileURLToPath(new URL('../..', import.meta.url))
+const root = join(import.meta.dirname, '../..')
 const readSource = (path: string): Source => ({ path, text: readFileSync(join(root, path), 'utf8') })
 const formatNumber = (value: number): string => value.toLocaleString('en')
 

@@ -6,7 +6,6 @@
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { knownVariables, type RoleName, roles } from '../../cmd/roles.ts'
 import { roleSection, secretSection } from '../../deployment/process/settings.ts'
 import {
@@ -20,7 +19,7 @@ import { isLoopback } from '../../lib/runtime/networks.ts'
 import type { Container, EnvVariable, K8sObject, Workload } from './objects.ts'
 import { keysOf, portOf, secretOfAfterSale, secretOfHouse } from './references.ts'
 
-const root = fileURLToPath(new URL('../..', import.meta.url))
+const root = join(import.meta.dirname, '../..')
 
 /** Whether an image is Martillo's, in any registry. */
 const isOurs = (image: string): boolean => /(^|\/)martillo[:@]/.test(`${image}:`)

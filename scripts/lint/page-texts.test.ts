@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { fileURLToPath } from 'node:url'
+import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { lotFields } from '../../clients/spreadsheets/catalogue/fields.ts'
 import { spanish, tables } from '../../clients/web/base/all-spanish.ts'
@@ -7,7 +7,7 @@ import { factsOfFormat } from '../../protocol/auctions/formats.ts'
 import { auditLines } from '../../protocol/operations/audit-lines.ts'
 import { pageTexts, textsOf } from './page-texts.ts'
 
-const said = pageTexts(fileURLToPath(new URL('../../clients/web', import.meta.url)))
+const said = pageTexts(join(import.meta.dirname, '../../clients/web'))
 /** Texts that the page shows, and that are defined outside it. */
 const shown = [
   ...auditLines.values(),

@@ -9,10 +9,9 @@
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join, relative, sep } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { listFiles } from '../runner/test-suites.mjs'
 
-const root = fileURLToPath(new URL('../..', import.meta.url))
+const root = join(import.meta.dirname, '../..')
 const skipped = new Set(['node_modules', 'dist', '.git', 'data', 'coverage'])
 
 function* testFiles(folder: string): Generator<string> {

@@ -5,7 +5,6 @@
 import { randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { parse } from 'yaml'
 import { knownVariables, type RoleName, roles } from '../../cmd/roles.ts'
@@ -16,7 +15,7 @@ import { startLocalQueue, variablesOf } from '../../tests/support/local-queue.ts
 import { freePort, removeFolder, temporaryFolder } from '../../tests/support/processes.ts'
 import { listMetrics } from '../documents/metrics-page.ts'
 
-const root = fileURLToPath(new URL('../..', import.meta.url))
+const root = join(import.meta.dirname, '../..')
 const read = (path: string): string => readFileSync(join(root, path), 'utf8')
 
 interface Rule {

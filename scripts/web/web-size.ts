@@ -7,9 +7,8 @@
  */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
-import { fileURLToPath } from 'node:url'
 
-const web = fileURLToPath(new URL('../../dist/web', import.meta.url))
+const web = join(import.meta.dirname, '../../dist/web')
 const firstLoadBytesMax = 100_000
 const gzippedBytesMax = 108_000
 /** tests/browser/room.test.ts holds what Chromium really loads to the same limit. */

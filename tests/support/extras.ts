@@ -1,9 +1,9 @@
 /** The large packages of .ci/extras, which `npm ci` leaves out. `npm run tool -- extras` installs them. */
 import { createRequire } from 'node:module'
-import { fileURLToPath } from 'node:url'
+import { join } from 'node:path'
 import { hasTool } from './processes.ts'
 
-export const extrasFolder = fileURLToPath(new URL('../../.ci/extras/node_modules', import.meta.url))
+export const extrasFolder = join(import.meta.dirname, '../../.ci/extras/node_modules')
 
 const duckDbPackage = `${extrasFolder}/@duckdb/node-api`
 

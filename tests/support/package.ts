@@ -32,7 +32,7 @@ async function packInto(folder: string): Promise<{ tarball: string; files: strin
   // A copy is packed because npm 10 runs `prepare` despite --ignore-scripts, which would replace dist/ under other tests.
   const copy = join(folder, 'checkout')
   const isNeeded = (path: string): boolean =>
-    !/[/\\](node_modules|\.git|\.shots|\.dist-.*|data)$/.test(path.slice(root.length - 1))
+    !/[/\\](node_modules|\.git|\.shots|\.dist-.*|data)$/.test(path.slice(root.length))
   cpSync(dirname(dirname(builtMain())), copy, { recursive: true, filter: isNeeded })
   for (const name of manifest.bundleDependencies)
     cpSync(join(root, 'node_modules', name), join(copy, 'node_modules', name), { recursive: true })

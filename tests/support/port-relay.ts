@@ -5,9 +5,8 @@
  */
 import { once } from 'node:events'
 import { connect, createServer, type Socket } from 'node:net'
-import { fileURLToPath } from 'node:url'
 
-export const portRelayProgram = fileURLToPath(import.meta.url)
+export const portRelayProgram = import.meta.filename
 
 /** Returns a function that closes the ports and their connections. */
 export async function relayPorts(from: string, to: string, ports: readonly number[]): Promise<() => void> {

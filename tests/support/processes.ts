@@ -9,14 +9,13 @@ import { randomBytes } from 'node:crypto'
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join, relative } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { listening } from '../../cmd/cluster/managed-process.ts'
 
 export { freePort } from './ports.ts'
 export { until } from './until.ts'
 export { listening }
 
-export const root = fileURLToPath(new URL('../..', import.meta.url))
+export const root = join(import.meta.dirname, '../..')
 const main = join(root, 'dist/main.js')
 
 const notBuilt = /\.test\.ts$|\.md$|[/\\]test(ing|data)[/\\]/

@@ -1,8 +1,8 @@
 /** Screenshots of the browser tests, in .shots/. They are slow, so a test that passes takes them only with TEST_SHOTS=1. */
-import { fileURLToPath } from 'node:url'
+import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 
-const folder = fileURLToPath(new URL('../../.shots', import.meta.url))
+const folder = join(import.meta.dirname, '../../.shots')
 
 export const wantsScreenshots = process.env['TEST_SHOTS'] === '1'
 

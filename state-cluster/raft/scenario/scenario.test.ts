@@ -4,13 +4,12 @@
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { GrammarError } from './data-driven.ts'
 import { runScenario } from './run.ts'
 
-const ours = fileURLToPath(new URL('../testdata/scenarios', import.meta.url))
-const shared = fileURLToPath(new URL('../../../../shared/raft-scenarios', import.meta.url))
+const ours = join(import.meta.dirname, '../testdata/scenarios')
+const shared = join(import.meta.dirname, '../../../../shared/raft-scenarios')
 
 function filesBelow(folder: string): string[] {
   return readdirSync(folder, { recursive: true, withFileTypes: true })

@@ -9,7 +9,6 @@
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { TestCluster } from '../../support/cluster.ts'
 import { isLongRun } from '../../support/long-run.ts'
@@ -216,7 +215,7 @@ describe.skipIf(!hasTool('go', 'go', ['version']))('linearizability', { timeout:
   beforeAll(() => {
     folder = temporaryFolder()
     execFileSync('go', ['build', '-o', join(folder, 'check')], {
-      cwd: fileURLToPath(new URL('.', import.meta.url)),
+      cwd: import.meta.dirname,
     })
   }, 300_000)
   afterAll(() => removeFolder(folder))

@@ -5,12 +5,12 @@
  * `TEST_REQUIRE_SHARED=1`.
  */
 import { existsSync, readFileSync } from 'node:fs'
-import { fileURLToPath } from 'node:url'
+import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { Sale } from '../../testing/sale.ts'
 import { standingOf } from './views.ts'
 
-const path = fileURLToPath(new URL('../../../../../shared/data/ebay-auctions.csv', import.meta.url))
+const path = join(import.meta.dirname, '../../../../../shared/data/ebay-auctions.csv')
 const isThere = existsSync(path)
 
 /** Units with any number of digits after the point, as cents; fractions of a cent are an error. */
