@@ -46,10 +46,7 @@ export class SeatCopy {
   }
 
   open(url: URL): CopiedLine {
-    let greet = (): void => {}
-    const greeted = new Promise<void>((resolve) => {
-      greet = resolve
-    })
+    const { promise: greeted, resolve: greet } = Promise.withResolvers<void>()
     const opened = new Promise<RawSocket | undefined>((resolve) => {
       this.#later(() => resolve(this.#connect(url, greet)))
     })

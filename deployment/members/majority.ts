@@ -36,10 +36,7 @@ export async function askMembers<Result>(
     names.filter((name) => results.has(name)).length > names.length / 2
   const hasMajority = (): boolean => hasMajorityOf(members.map(({ name }) => name))
 
-  let onMajority = (): void => undefined
-  const majority = new Promise<void>((resolve) => {
-    onMajority = resolve
-  })
+  const { promise: majority, resolve: onMajority } = Promise.withResolvers<void>()
   const calls = members.map(({ name }) =>
     ask(name).then(
       (result) => {

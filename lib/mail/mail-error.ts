@@ -96,7 +96,7 @@ export function explainFailure(error: unknown, to: string, password = ''): MailE
   const { responseCode } = failure
   const reply = String(failure.response ?? failure.message)
   // Replies quote the address, whole or only its local part.
-  const localPart = to.slice(0, to.lastIndexOf('@')).replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&')
+  const localPart = RegExp.escape(to.slice(0, to.lastIndexOf('@')))
   const withoutAddresses = toOneLine(password === '' ? reply : reply.replaceAll(password, '[password]'))
     .slice(0, 1000)
     .replace(/\S*(@|%40)\S*/g, '[address]')

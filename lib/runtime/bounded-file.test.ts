@@ -10,9 +10,7 @@ afterAll(() => rmSync(folder, { recursive: true }))
 
 async function readLines(text: string, lengthMax: number) {
   writeFileSync(file, text)
-  const lines: string[] = []
-  for await (const line of readBoundedLines(file, lengthMax)) lines.push(line)
-  return lines
+  return await Array.fromAsync(readBoundedLines(file, lengthMax))
 }
 
 it('reads a file up to its limit, and refuses one byte more', () => {

@@ -23,7 +23,5 @@ export async function* iteratePages<Page extends Paged<Cursor>, Cursor>(
 export async function readPages<Page extends Paged<Cursor>, Cursor>(
   read: (after: Cursor | undefined) => Promise<Page>,
 ): Promise<Page[]> {
-  const pages: Page[] = []
-  for await (const page of iteratePages(read)) pages.push(page)
-  return pages
+  return await Array.fromAsync(iteratePages(read))
 }

@@ -59,10 +59,7 @@ describe('services', () => {
   test('SERVICE3 a start beyond its deadline fails, and is stopped when it ends all the same', async () => {
     const trace: string[] = []
     const parts = context()
-    let end = (_: string): void => undefined
-    const slow = new Promise<string>((resolve) => {
-      end = resolve
-    })
+    const { promise: slow, resolve: end } = Promise.withResolvers<string>()
     const starting = startServices(parts, (start) => start(sample('slow', trace, { start: () => slow })))
     parts.clock.advance(101)
     await expect(starting).rejects.toBeInstanceOf(DeadlineError)

@@ -28,12 +28,6 @@ const metadata = { invoice_id: 'i1' }
 const money = { amount: 5_000, currency: 'ISK', description: 'Invoice 1', metadata }
 const urls = { successUrl: 'https://auction.example/#/paid', cancelUrl: 'https://auction.example/' }
 
-async function collect<Item>(items: AsyncIterable<Item>) {
-  const all = []
-  for await (const item of items) all.push(item)
-  return all
-}
-
 function charge(number: string, key = number) {
   const { id, invoice_settings } = fake.addCustomer(key, number)
   const request = { ...money, key, customerId: id, cardId: invoice_settings.default_payment_method }
@@ -127,9 +121,9 @@ it('never takes 500, a lost response or a reused key for a refusal, and charges 
   fake.before = () => undefined
   await expect(stripe.charge({ ...request, amount: 6_000 })).rejects.toMatchObject({ retryable: true })
   const { id } = await run()
-  expect(await collect(stripe.listPayments({ sinceMs: 0, customerId: request.customerId }))).toMatchObject([
-    { id },
-  ])
+  expect(
+    await Array.fromAsync(stripe.listPayments({ sinceMs: 0, customerId: request.customerId })),
+  ).toMatchObject([{ id }])
 })
 
 it('gives up on a request that hangs, and reports a wrong key without quoting it', async () => {
@@ -161,14 +155,16 @@ it('reports partial, failed and dashboard refunds and disputes as notices about 
   fake.failRefund(refund.id)
   fake.refund({ payment_intent: paymentId, amount: 3_000 })
   fake.dispute(paymentId)
-  expect(await collect(stripe.listRefunds(paymentId))).toMatchObject([
+  expect(await Array.fromAsync(stripe.listRefunds(paymentId))).toMatchObject([
     { amount: 30, status: 'succeeded' },
     { amount: 20, status: 'failed', reason: { code: 'expired_or_canceled_card' } },
   ])
-  expect(await collect(stripe.listDisputes(paymentId))).toMatchObject([{ status: 'open', amount: 5_000 }])
+  expect(await Array.fromAsync(stripe.listDisputes(paymentId))).toMatchObject([
+    { status: 'open', amount: 5_000 },
+  ])
   const refusal = { retryable: false, reason: { code: 'charge_disputed' } }
   await expect(stripe.refund({ key: 'r2', metadata, paymentId })).rejects.toMatchObject(refusal)
-  expect(await collect(stripe.listNotices(0))).toMatchObject([
+  expect(await Array.fromAsync(stripe.listNotices(0))).toMatchObject([
     ...Array(4).fill({ kind: 'return', id: paymentId }),
     { kind: 'payment', id: paymentId },
   ])

@@ -64,8 +64,7 @@ async function failingHouse(queue?: LocalQueueEndpoint) {
 }
 
 async function visit(byHand: ByHand, decide: (letter: DeadLetter) => Fate): Promise<readonly Visited[]> {
-  const all: Visited[] = []
-  for await (const one of byHand.letters.visit(decide)) all.push(one)
+  const all = await Array.fromAsync(byHand.letters.visit(decide))
   // Only those of one buyer have an order.
   return all.sort((x, y) =>
     x.letter.recipient < y.letter.recipient ? -1 : x.letter.recipient > y.letter.recipient ? 1 : 0,

@@ -116,10 +116,7 @@ export class DeliveryQueues {
    * delivery.
    */
   add(message: OutgoingMessage, attempts = 0, isOwned = () => true): Promise<Left> {
-    let leave: Entry['leave'] = () => undefined
-    const left = new Promise<Left>((resolve) => {
-      leave = resolve
-    })
+    const { promise: left, resolve: leave } = Promise.withResolvers<Left>()
     const entry: Entry = { message, attempts, left, leave, isOwned, recall: new AbortController() }
     const { deduplicationId, groupId } = message
     this.#entries.set(deduplicationId, entry)

@@ -36,12 +36,7 @@ export interface Waiting {
 }
 
 export function waiting(): Waiting {
-  let resolve = (): void => undefined
-  let reject = (_: QueueError): void => undefined
-  const done = new Promise<void>((onDone, onFailure) => {
-    resolve = onDone
-    reject = onFailure
-  })
+  const { promise: done, resolve, reject } = Promise.withResolvers<void>()
   return { done, resolve, reject }
 }
 

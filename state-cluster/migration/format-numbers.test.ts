@@ -27,8 +27,7 @@ async function describeData(version: string, dataDir: string, backup: Buffer) {
 async function describeCurrent() {
   const dataDir = join(folder, 'current')
   const node = await openSingleNode({ dataDir, onFatal: (error) => expect.unreachable(error.message) })
-  const chunks: Uint8Array[] = []
-  for await (const chunk of node.backupSource.readSnapshot()) chunks.push(chunk)
+  const chunks = await Array.fromAsync(node.backupSource.readSnapshot())
   await node.close()
   return await describeData('current', dataDir, Buffer.concat(chunks))
 }

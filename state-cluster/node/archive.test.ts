@@ -59,8 +59,7 @@ async function madeHouse(bench: NodeBench, clock = systemClock) {
     await house.propose(group, enlistServer)
   }
   const answers = await answersOf(house)
-  const copy: Uint8Array[] = []
-  for await (const bytes of node.backup()) copy.push(bytes)
+  const copy = await Array.fromAsync(node.backup())
   return { answers, copy, house }
 }
 

@@ -59,8 +59,7 @@ test('BACKUP12: a backup under load, and a log cut at a time, restore all groups
   const load = (async () => {
     while (isBusy) await work()
   })()
-  const bytes: Uint8Array[] = []
-  for await (const chunk of (await source.openSnapshot()) ?? []) bytes.push(chunk)
+  const bytes = await Array.fromAsync((await source.openSnapshot()) ?? [])
   isBusy = false
   await load
 

@@ -213,8 +213,7 @@ describe('folders of real nodes', () => {
     const remote = await bench.link(alone)
     await begin(remote)
     await bid(remote, 0, 12)
-    const copy: Uint8Array[] = []
-    for await (const bytes of source.backup()) copy.push(bytes)
+    const copy = await Array.fromAsync(source.backup())
     const stateHashes = source.status().groups.map(({ stateHash }) => stateHash)
     const members = await bench.membersOf(3)
     const dataDirOf = (nodeId: number) => join(bench.folder, `restored-${nodeId}`)

@@ -95,8 +95,7 @@ describe('a command that throws', () => {
   it('INCIDENT1 INCIDENT2 is set aside; the rest of its entry counts, also after a restart and a restore', async () => {
     breakBids(isPoison)
     const snapshot = await node.backupSource.openSnapshot()
-    const chunks: Uint8Array[] = []
-    for await (const chunk of snapshot ?? []) chunks.push(chunk)
+    const chunks = await Array.fromAsync(snapshot ?? [])
     const from = node.backupSource.appliedIndexes()
     const replies = await Promise.all([placeBid(2, 1), placeBid(3, 0), poison, placeBid(4, 1)].map(send))
     expect(replies.map((reply) => reply.ok || reply.code)).toEqual([true, true, 'set_aside', true])

@@ -209,8 +209,7 @@ describe('timelines', () => {
     await remote.propose(first, enlistServer)
     await remote.propose(first, createAuction(0))
     for (let at = 0; at < 5; at++) await remote.propose(first, placeBid(at, 0))
-    const copy: Uint8Array[] = []
-    for await (const bytes of node.backup()) copy.push(bytes)
+    const copy = await Array.fromAsync(node.backup())
     const seen: { epoch: number; seq: number }[] = []
     const noteSeen = async (from: StateNode | Awaited<ReturnType<typeof single>>): Promise<void> => {
       const view = await ('read' in from ? from : remote).read(reads.auction, { auctionId: lot })

@@ -43,10 +43,7 @@ export class CommitProbe {
     if (isCaughtUp && (tick - this.#appliedTick) * tickMs < recentMs) return Promise.resolve(true)
 
     if (this.#round === undefined) {
-      let end = (_commits: boolean): void => {}
-      const outcome = new Promise<boolean>((resolve) => {
-        end = resolve
-      })
+      const { promise: outcome, resolve: end } = Promise.withResolvers<boolean>()
       const untilTick = tick + Math.ceil((timeoutShare * proposalTimeoutMs) / tickMs)
       this.#round = { untilTick, end, outcome, index: undefined }
     }

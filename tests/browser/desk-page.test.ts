@@ -105,8 +105,7 @@ async function openDesk({ token, saleId }: { token: string; saleId: string }) {
 
   /** Types all the keys before the first request reaches the server. `meanwhile` also runs before it does. */
   async function typeAhead(keys: string, meanwhile?: () => Promise<unknown>): Promise<void> {
-    let release = () => {}
-    const typed = new Promise<void>((resolve) => (release = resolve))
+    const { promise: typed, resolve: release } = Promise.withResolvers<void>()
     await desk.route(/\/auctions\/[^/]+\/(?!desk|bids)/, (route) => typed.then(() => route.continue()), {
       times: 1,
     })

@@ -134,10 +134,7 @@ describe.runIf(hasChromium())('the first steps', () => {
     await setGiving(http, id, { goal: 500_000 })
     const item = await saveItem(http, id, { title: 'Ticket', price: 12_000 })
     const page = await open('verify')
-    let release = (): void => undefined
-    const isReleased = new Promise<void>((resolve) => {
-      release = resolve
-    })
+    const { promise: isReleased, resolve: release } = Promise.withResolvers<void>()
     await page.route('**/assets/giving-*.js', (route) => isReleased.then(() => route.continue()))
     await page.goto(`${house.url}/#/sale/${id}`)
     const firstLot = page.locator('main a[href^="#/auction/"]').first()

@@ -240,10 +240,7 @@ test.runIf(here)('leaving the page during an import asks first, and staying fini
   await page.getByLabel('Catalogue file').setInputFiles(csv('Lot,Title,Starting bid', '1,Atlas,10'))
   await press(page, 'Review changes')
   await page.getByRole('button', { name: 'Import', exact: true }).waitFor()
-  let release = () => {}
-  const released = new Promise<void>((resolve) => {
-    release = resolve
-  })
+  const { promise: released, resolve: release } = Promise.withResolvers<void>()
   // Every request is held, because the first may be one with which the page refreshes its list of lots.
   await page.route('**/sales/**', (route) => released.then(() => route.continue()))
   await press(page, 'Import')

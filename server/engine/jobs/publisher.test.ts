@@ -331,10 +331,7 @@ describe('the publisher', () => {
     await bench.register()
     await bench.buyer('ann', ['maps'])
     for (let at = 0; at < 10; at += 1) await bench.create(`lot-${at}`, ['maps'])
-    let letGo = (): void => undefined
-    const gate = new Promise<void>((resolve) => {
-      letGo = resolve
-    })
+    const { promise: gate, resolve: letGo } = Promise.withResolvers<void>()
     const seen: string[] = []
     bench.accept = (message) => {
       seen.push(message.id)
@@ -405,10 +402,7 @@ describe('the publisher', () => {
     await bench.register()
     await bench.buyer('slow', ['maps'])
     await bench.buyer('quick', ['maps'])
-    let letGo = (): void => undefined
-    const gate = new Promise<void>((resolve) => {
-      letGo = resolve
-    })
+    const { promise: gate, resolve: letGo } = Promise.withResolvers<void>()
     bench.accept = ({ recipient }) => (recipient === 'slow' ? gate : undefined)
     bench.publisher.start()
     for (let at = 0; at < 20; at += 1) await bench.create(`lot-${at}`, ['maps'])
@@ -586,10 +580,7 @@ describe('the publisher', () => {
     await bench.register()
     const stuck = Array.from({ length: 5 }, (_, at) => `stuck-${at}`)
     for (const id of [...stuck, 'quick']) await bench.buyer(id, ['maps'], `https://${id}.example/`)
-    let letGo = (): void => undefined
-    const gate = new Promise<void>((resolve) => {
-      letGo = resolve
-    })
+    const { promise: gate, resolve: letGo } = Promise.withResolvers<void>()
     bench.accept = ({ recipient }) => (recipient === 'quick' ? undefined : gate)
     bench.publisher.start()
     const lots = (who: string, kind: string) =>

@@ -319,10 +319,7 @@ it('delivers each webhook once while the mail server hangs, and gives it no new 
   const receiver = await startReceiver()
   onTestFinished(() => receiver.stop())
   const ana = await addPerson({ endpoint: receiver.endpoint('ana') })
-  let release = (_: number) => {}
-  const reply = new Promise<number>((resolve) => {
-    release = resolve
-  })
+  const { promise: reply, resolve: release } = Promise.withResolvers<number>()
   smtp.reply = () => reply
   await operate(`/buyers/${ana.id}/invitation`, {})
   await until(() => smtp.attempts.includes(ana.email))
@@ -446,8 +443,7 @@ it('retries all failed messages once, drops those that are no longer wanted, and
   await until(async () => (await readStatus()).failures.length === 4)
   await command({ type: 'change_buyer', buyerId: unwilling.id, mailOptOut: true })
   const [letter] = (await readStatus()).failures
-  let release = (): void => undefined
-  const held = new Promise<void>((resolve) => (release = resolve))
+  const { promise: held, resolve: release } = Promise.withResolvers<void>()
   smtp.reply = (to) => held.then(() => (to === unknown.email ? 550 : 250))
   for (const _ of [1, 2]) expect(await operate('/mail/retry', {})).toMatchObject({ running: true })
   const single = await house.ask('/dead-letters', {

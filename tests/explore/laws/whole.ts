@@ -74,8 +74,7 @@ export async function* wholeOrNotAtAll(scene: Scene): AsyncGenerator<Verdict> {
   const spansSales = acts.some(({ path }) => /^\/people\/|\/merge$|\/unsold\//.test(path))
   if (!struck && !spansSales && countSetOffs(before.invoices) === countSetOffs(after.invoices)) return
   for (let turn = 1; ; turn++, await setTimeout(100)) {
-    const verdicts = []
-    for await (const verdict of checkParts(scene)) verdicts.push(verdict)
+    const verdicts = await Array.fromAsync(checkParts(scene))
     const isUnfinished = struck !== undefined && (await isPending(scene))
     if (struck && (verdicts.some(isBroken) || isUnfinished) && turn < finishingTurns) continue
     return yield* isUnfinished

@@ -168,8 +168,7 @@ export class Reconciliation {
   async #poll(): Promise<boolean> {
     const link = this.#link
     const { clock, metrics } = link.parts
-    const notices: StripeNotice[] = []
-    for await (const notice of (await link.connect()).listNotices(this.#sinceMs)) notices.push(notice)
+    const notices = await Array.fromAsync((await link.connect()).listNotices(this.#sinceMs))
     const isThorough = clock.monotonicMs() - this.#thoroughAtMs >= thoroughEveryMs
     await this.#followUndecided(isThorough ? 'all' : 'unsent')
     if (isThorough) this.#thoroughAtMs = clock.monotonicMs()

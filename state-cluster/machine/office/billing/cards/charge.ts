@@ -159,7 +159,7 @@ function decide(
   if (rival !== undefined) return { outcome: 'in_progress', attempt: rival }
 
   const lots = new Set(live.map(lotOf))
-  if (payments.some((one) => isBeingRefunded(one) && [...one.lots].some((lot) => lots.has(lot))))
+  if (payments.some((one) => isBeingRefunded(one) && !one.lots.isDisjointFrom(lots)))
     return { outcome: 'in_progress' }
   if (kind === 'charge' && payments.some((one) => wasTakenBack(book, one, debt)))
     return { outcome: 'taken_back' }
