@@ -69,7 +69,7 @@ test('SHARE3 at the limit, the latest new date waits, and other mail is dropped 
   const clock = new ManualClock()
   const shares = new SellerShares(clock)
   const fates: string[] = []
-  const source = { noteFate: async (_: MailNotice, fate: string) => fates.push(fate) > 0 }
+  const source = { noteFate: async (_: MailNotice, fate: string) => void fates.push(fate) }
   const enforce = async (notice: MailNotice) => {
     const result = await shares.enforce(source, { notice, channel: 'mail', dailyLimit: undefined })
     return result?.ok === false ? result.failure : 'sent'
@@ -90,7 +90,7 @@ test('SHARE3 only 2,500 corrections wait, and a further one is dropped and recor
   const clock = new ManualClock()
   const shares = new SellerShares(clock)
   const fates: string[] = []
-  const source = { noteFate: async (_: MailNotice, fate: string) => fates.push(fate) > 0 }
+  const source = { noteFate: async (_: MailNotice, fate: string) => void fates.push(fate) }
   const correct = (lot: number) => buildNotice('mal', { kind: 'LOT_CORRECTED', about: `lot-${lot}`, atMs: 1 })
   const isHeld = async (lot: number) => {
     const result = await shares.enforce(source, { notice: correct(lot), channel: 'mail', dailyLimit: 4 })
@@ -108,7 +108,7 @@ test('SHARE3 only 2,500 corrections wait, and a further one is dropped and recor
 
 test('SHARE3 a second new date waits for each reader of the first, and a flood of them is limited', async () => {
   const shares = new SellerShares(new ManualClock())
-  const source = { noteFate: async () => true }
+  const source = { noteFate: async () => {} }
   const move = (reader: number, atMs: number) =>
     buildNotice('mal', { kind: 'SALE_RESCHEDULED', recipient: `buyer-${reader}`, atMs })
   async function countHeld(atMs: number): Promise<number> {

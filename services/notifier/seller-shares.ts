@@ -109,9 +109,8 @@ export class SellerShares {
     const held = isCorrection(notice.kind) ? this.#holdCorrection(notice, detail) : undefined
     if (held !== undefined || detail === undefined) return held
 
-    // Until an upgrade has finished, only a dead letter can show the drop of an e-mail.
-    const isShown = await source.noteFate(notice, 'seller_limit', channel)
-    return { ok: false, failure: isShown || channel === 'text' ? 'obsolete' : 'gone', detail }
+    await source.noteFate(notice, 'seller_limit', channel)
+    return { ok: false, failure: 'obsolete', detail }
   }
 
   #holdCorrection(notice: MailNotice, detail: string | undefined): PostResult | undefined {

@@ -126,7 +126,7 @@ export function hasLeftHouse(who: Identity, listing: Listing): boolean {
 
   // Nothing says with which token an earlier listing was made, so it may always have been a plain seller's.
   const isVouched = known.findEntry(listing.sellerId) === 'vouched'
-  return known.hasOwnSales && !isVouched && (known.hasFee || !known.trustsEarlier)
+  return !isVouched && (known.hasFee || !known.trustsEarlier)
 }
 
 /** A caller always has a standing, even in a sale whose own is unknown. */
@@ -139,10 +139,7 @@ function findOwnStanding(who: Identity): Standing {
   if (known === undefined || who.isProviderStaff || sellerId === demoSellerId) return 'house'
   if (known.isInvited(sellerId) && known.findEntry(sellerId) === undefined) return 'house'
 
-  const standing = decideStanding(known, {
-    sellerId,
-    listedAs: known.hasOwnSales ? 'independent' : undefined,
-  })
+  const standing = decideStanding(known, { sellerId, listedAs: 'independent' })
   return standing === 'unknown' ? 'independent' : standing
 }
 

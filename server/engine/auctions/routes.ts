@@ -10,7 +10,7 @@ import { pageLimitMax } from '../../../protocol/limits.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import type { AuctionView, Cluster, Command, Expected, SaleView } from '../../../state-cluster/engine.ts'
 import { reads, termsFault } from '../../../state-cluster/engine.ts'
-import { chooseListedAs, markListing } from '../access/listed-as.ts'
+import { chooseListedAs } from '../access/listed-as.ts'
 import { missingAnswer, missingAuction } from '../access/missing-auction.ts'
 import { findPreview, pickStaffRole, readChanged } from '../access/sale-access.ts'
 import { hasRole } from '../auth/auth.ts'
@@ -172,7 +172,7 @@ export async function createAuction(
   const fault = termsFault(terms)
   if (fault !== undefined) return problemAnswer('terms_invalid', { detail: fault })
   const serverId = config.serverId as ServerId
-  const owner = sale ? {} : await markListing(cluster, auctionId, chooseListedAs(identityOf(call)))
+  const owner = sale ? {} : { listedAs: chooseListedAs(identityOf(call)) }
   const command: Command = {
     type: 'create_auction',
     subject,

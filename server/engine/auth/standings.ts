@@ -8,8 +8,6 @@ import type { SubjectId } from '../../../protocol/ids.ts'
 import type { SellerFacts } from '../../../protocol/sales/seller-standing.ts'
 
 export interface KnownSellers extends SellerFacts {
-  /** Whether the feature `own_sales` is on. */
-  readonly hasOwnSales: boolean
   /** Whether the id is that of a present member of the invited staff. */
   isInvited(id: SubjectId): boolean
 }

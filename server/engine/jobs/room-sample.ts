@@ -70,10 +70,6 @@ export class RoomSample {
     return lost.length > Math.max(presentCount, earlierCount) ? lost : []
   }
 
-  isPresent(bidderId: string): boolean {
-    return this.#sample.get(bidderId)?.isPresent === true
-  }
-
   /** Returns `undefined` for a bidder who has not been connected lately, or has left on purpose. */
   #follow(id: string): SampledBidder | undefined {
     const now = this.#now

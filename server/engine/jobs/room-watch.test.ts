@@ -34,7 +34,7 @@ class Evening {
   readonly awaited: number[] = []
   isSendingAway = false
 
-  constructor(size: number, { followsReturn = true } = {}) {
+  constructor(size: number) {
     this.phones = range(size).map(() => new Phone())
     // The order of ids has nothing to do with the order in which guests leave.
     const bidders = range(size).map((at) => String((at * 3_089) % size))
@@ -44,7 +44,6 @@ class Evening {
       recoveryMs: 30_000,
       lotCount: 10,
       bidders,
-      followsReturn,
     }
     const propose = async (_: GroupId, report: { bidders: number; noticedMs: number; hashes?: number[] }) => {
       if (report.hashes) this.awaited.push(report.noticedMs - this.#closeMs)
@@ -125,21 +124,6 @@ test('FAIR17 phones that were locked earlier neither make a loss nor hide one', 
   await evening.runUntil(0)
   expect(evening.losses).toEqual([-7_750])
 })
-
-test.each([
-  ['closed', [-39_750, -10_000]],
-  ['awake', [-39_750]],
-] as const)(
-  'FAIR26 until the group follows returns, a room that is not back is counted again (%s)',
-  async (state, losses) => {
-    const evening = new Evening(100, { followsReturn: false })
-    await evening.change(-40_000, 'closed')
-    await evening.change(-20_000, state)
-    await evening.runUntil(60_000)
-    expect(evening.losses).toEqual(losses)
-    expect(evening.awaited).toEqual([-39_750])
-  },
-)
 
 test.each([
   [-122_000, []],

@@ -2,7 +2,7 @@
  * Watches the bidders of a group's sales near a close, and reports a room that has been cut off from this server.
  *
  * It works from a timer and a read, so it adds nothing to a bid or a connection. room-sample.ts decides what a loss is, and the
- * state machine's lost-room.ts what follows. Source: docs/internals/spec.md FAIR17, FAIR19, FAIR26.
+ * state machine's lost-room.ts what follows. Source: docs/internals/spec.md FAIR17, FAIR19.
  */
 import { clamp, sumBy } from 'es-toolkit'
 import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'
@@ -21,8 +21,6 @@ import { checkMs, type PingedSocket, RoomSample, togetherChecks } from './room-s
 
 /** A sale is watched from this long before its next close. */
 const watchedMs = 120_000
-/** Until the feature `returning_bidders` is on, a room that is lost at most this long before the close is counted again. */
-const awaitedMs = 90_000
 /** The smallest part of a room that a server reports. Five servers with this many make `lostBiddersMin`. */
 const reportedMin = 4
 /** The bidders are read again after a millisecond for each bidder and lot, within this range. */
@@ -54,8 +52,6 @@ interface Loss {
   readonly noticedMs: number
   readonly noticedCheck: number
   bidders: readonly string[]
-  /** When to report the bidders who are still missing. It is shortly before the close that was next at the loss. */
-  renewAtMs: number | undefined
 }
 
 interface WatchedRoom {
@@ -118,7 +114,6 @@ export class RoomWatch {
     for (const room of this.#rooms.values()) {
       room.sample.check(room.sale.bidders)
       this.#noticeLoss(room)
-      this.#renewLoss(room)
     }
 
     const mayHaveRoom = countSockets() >= reportedMin && readNextDueMs() < clock.nowMs() + watchedMs
@@ -158,7 +153,7 @@ export class RoomWatch {
     if (lost.length < reportedMin) return
 
     if (room.loss === undefined || this.#checkCount - room.loss.noticedCheck > togetherChecks)
-      room.loss = this.#beginLoss(room.sale)
+      room.loss = this.#beginLoss()
     const { loss, sale } = room
     if (lost.length <= loss.bidders.length) return
 
@@ -174,27 +169,9 @@ export class RoomWatch {
     loss.bidders = lost
   }
 
-  #beginLoss({ dueMs, followsReturn, recoveryMs }: ClosingRoom): Loss {
+  #beginLoss(): Loss {
     const noticedMs = Math.floor(this.#context.clock.nowMs())
-    const renewAtMs = dueMs - recoveryMs / 3
-    const isAwaited = !followsReturn && renewAtMs > noticedMs && dueMs - noticedMs <= awaitedMs
-    return {
-      noticedMs,
-      noticedCheck: this.#checkCount,
-      bidders: [],
-      renewAtMs: isAwaited ? renewAtMs : undefined,
-    }
-  }
-
-  /** Otherwise a room that was lost a recovery time before the close would gain nothing. The close still moves by less than one. */
-  #renewLoss({ loss, sale, sample }: WatchedRoom): void {
-    const nowMs = Math.floor(this.#context.clock.nowMs())
-    if (loss?.renewAtMs === undefined || nowMs < loss.renewAtMs) return
-    loss.renewAtMs = undefined
-
-    const missing = loss.bidders.filter((id) => !sample.isPresent(id))
-    if (missing.length > loss.bidders.length / 2)
-      void this.#report({ saleId: sale.saleId, bidders: missing.length, noticedMs: nowMs })
+    return { noticedMs, noticedCheck: this.#checkCount, bidders: [] }
   }
 
   async #report(fields: Report): Promise<void> {

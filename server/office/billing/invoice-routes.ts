@@ -91,7 +91,7 @@ async function issueAndList(
   const issued = await issueInvoices({ cluster, config }, book.id, { by, payerId: bidderId })
   if (!issued.ok) return rejectionAnswer(issued)
   const refusal = send
-    ? await mailInvoices({ cluster, config }, book.id, issued, await markOperatorsMail(call))
+    ? await mailInvoices({ cluster, config }, book.id, issued, markOperatorsMail(call))
     : undefined
   if (refusal !== undefined) return rejectionAnswer(refusal)
 

@@ -23,7 +23,7 @@ interface StaffQuery {
 /** How the reads of joined people name a caller who is no operator. */
 export function describeStaff(caller: Identity): StaffQuery {
   const staffId = subjectOf(caller)
-  const needsJobs = caller.standings?.known?.hasOwnSales === true && isOutsider(caller)
+  const needsJobs = caller.standings?.known !== undefined && isOutsider(caller)
   if (!needsJobs) return { staffId }
 
   const hasLeftEarlier = hasLeftHouse(caller, { sellerId: staffId })
@@ -34,8 +34,7 @@ export function describeStaff(caller: Identity): StaffQuery {
 export function isOwnEntry(caller: Identity, { addedBy, isSellersEntry }: PersonView): boolean {
   if (!actsAs(caller, addedBy)) return false
 
-  const known = caller.standings?.known
-  const wasOperator = known?.hasOwnSales === true && known.isOperator(subjectOf(caller))
+  const wasOperator = caller.standings?.known?.isOperator(subjectOf(caller)) === true
   return !wasOperator || isSellersEntry === true || findStanding(caller) === 'house'
 }
 

@@ -1,7 +1,7 @@
 /** Counts one seller's sales and lots in all Raft groups. Source: docs/internals/spec.md SHARE5. */
 import { sum } from 'es-toolkit'
 import type { SubjectId } from '../../../protocol/ids.ts'
-import { type Cluster, ClusterError, reads } from '../../../state-cluster/index.ts'
+import { type Cluster, reads } from '../../../state-cluster/index.ts'
 
 /** An independent seller's lots and single items that have not ended, drafts included. */
 export const lotsPerSellerMax = 20_000
@@ -16,12 +16,6 @@ export async function countSales(cluster: Cluster, sellerId: SubjectId): Promise
 
 /** Rejects with `ClusterError`. */
 export async function countUnfinishedLots(cluster: Cluster, sellerId: SubjectId): Promise<number> {
-  try {
-    const counts = cluster.groups.map((groupId) => cluster.read(reads.unfinishedLots, { groupId, sellerId }))
-    return sum(await Promise.all(counts))
-  } catch (error) {
-    // Fallback for release 0.12.0, whose state nodes lack the read.
-    if (error instanceof ClusterError && error.code === 'unsupported') return 0
-    throw error
-  }
+  const counts = cluster.groups.map((groupId) => cluster.read(reads.unfinishedLots, { groupId, sellerId }))
+  return sum(await Promise.all(counts))
 }

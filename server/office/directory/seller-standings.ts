@@ -9,7 +9,7 @@ import {
   type Listing,
   type SellerStanding,
 } from '../../../protocol/sales/seller-standing.ts'
-import { type Cluster, type Consignor, featureNameOf, reads } from '../../../state-cluster/index.ts'
+import { type Cluster, type Consignor, reads } from '../../../state-cluster/index.ts'
 import { chooseListedAs } from '../../engine/access/listed-as.ts'
 import { findStanding } from '../../engine/access/policy.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
@@ -31,18 +31,16 @@ function describeRegister(entries: readonly Consignor[]): Register {
 }
 
 async function readOwnPeople(cluster: Reader): Promise<Omit<KnownSellers, keyof Register>> {
-  const [{ earlierSellers, features }, tokenHolders, staff, former] = await Promise.all([
+  const [{ earlierSellers }, tokenHolders, staff, former] = await Promise.all([
     cluster.read(reads.house, { groupId: firstGroup(cluster) }),
     cluster.read(reads.operatorIds, {}),
     cluster.read(reads.invitedStaff, {}),
     cluster.read(reads.formerStaff, {}),
   ])
-  const hasOwnSales = features.map(featureNameOf).includes('own_sales')
   const isInvited = (id: SubjectId): boolean => staff.some((one) => one.id === id)
 
   return {
-    hasOwnSales,
-    trustsEarlier: !hasOwnSales || earlierSellers?.isTrusted === true,
+    trustsEarlier: earlierSellers?.isTrusted === true,
     isOperator: (id) => isKnownOperator(id, tokenHolders, earlierSellers),
     isInvited,
     wasInvited: (id) => isInvited(id) || former.some(([one]) => one === id),

@@ -9,7 +9,6 @@ import {
   messagesPerNote,
   type OutboxEntry,
 } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import type { EntryWatcher } from '../../engine/jobs/watched-entries.ts'
 
@@ -30,12 +29,9 @@ function writeNote(
   return { buyerId: recipient, message: { kind, ...subject, atMs, ...(isText && { isText }), fate } }
 }
 
-/** Returns false while the feature `recorded_messages` is off. */
-async function storeNotes(cluster: Cluster, all: readonly Note[], replaces: boolean): Promise<boolean> {
-  if (!(await isFeatureOn(cluster, 'recorded_messages'))) return false
+async function storeNotes(cluster: Cluster, all: readonly Note[], replaces: boolean): Promise<void> {
   for (const notes of chunk(all, messagesPerNote))
     await cluster.propose(firstGroup(cluster), { type: 'note_messages', notes, replaces })
-  return true
 }
 
 /** `messageRecorder` stores the fate later, so that the publisher waits for no write. */
@@ -53,12 +49,12 @@ export const messageRecorder: EntryWatcher = {
   },
 }
 
-/** For the notifier. Returns false if the fate cannot be stored yet. Rejects with `ClusterError`. */
+/** For the notifier. Rejects with `ClusterError`. */
 export function recordDelivery(
   cluster: Cluster,
   notice: MailNotice,
   fate: MessageFate,
   isText: boolean,
-): Promise<boolean> {
+): Promise<void> {
   return storeNotes(cluster, [writeNote(notice, fate, isText)], true)
 }

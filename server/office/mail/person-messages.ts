@@ -11,7 +11,6 @@ import type { MailStatus } from '../../../protocol/office/mail.ts'
 import { isMailKind } from '../../../protocol/office/mail-kinds.ts'
 import type { PersonMessage } from '../../../protocol/office/person-overview.ts'
 import { type Cluster, type MessageRecord, type PersonView, reads } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { may, seesAllPayers } from '../../engine/access/policy.ts'
 import { findHomeId } from '../../engine/auth/link-scope.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
@@ -157,8 +156,7 @@ export async function listPersonMessages(
   const resolved = await resolvePerson(cluster, params['id'] as SubjectId)
   const [person] = await readPeople(cluster, [resolved.id])
   const due = await listDue(call, resolved, person)
-  const isRecording = await isFeatureOn(cluster, 'recorded_messages')
-  const records = isRecording ? await cluster.read(reads.messageRecords, { buyerId: resolved.id }) : []
+  const records = await cluster.read(reads.messageRecords, { buyerId: resolved.id })
   // Records come oldest first, so the latest fate of a message stays.
   const fates = new Map(records.map((record) => [findRecorded(due, record), record.fate]))
 

@@ -195,7 +195,7 @@ async function invite(
     serverId: config.serverId as ServerId,
     buyerId,
     ...(saleId !== undefined && { about: saleId }),
-    ...(await markOperatorsMail(call)),
+    ...markOperatorsMail(call),
   })
   if (!reply.ok) return rejectionAnswer(reply)
   // An invited guest must still exist on the day of the sale.

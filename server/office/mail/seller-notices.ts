@@ -1,11 +1,10 @@
 /** Decides whom the house writes to about an independent seller's sale. Source: docs/internals/spec.md SHARE1, SHARE2. */
 import { memoize } from 'es-toolkit'
-import type { GroupId, SaleId } from '../../../protocol/ids.ts'
+import type { SaleId } from '../../../protocol/ids.ts'
 import type { NoticeSeller } from '../../../protocol/office/mail.ts'
 import { type MailKind, messageRules } from '../../../protocol/office/mail-kinds.ts'
 import { isUnvouched } from '../../../protocol/sales/seller-standing.ts'
 import { type Cluster, type OutboxEntry, type PersonView, reads } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
 import { findHomeId } from '../../engine/auth/link-scope.ts'
 import { isOutside } from '../../engine/auth/outside.ts'
 import { identityOf } from '../../engine/http/call-parts.ts'
@@ -44,15 +43,9 @@ export async function findIndependentSeller(
   return await find(findHomeId(about))
 }
 
-/** Part of a command that queues mail in this group. The rules for sellers leave alone what an operator sends. */
-export async function markOperatorsMail(
-  call: Call,
-  groupId?: GroupId,
-): Promise<{ readonly isByOperator?: true }> {
-  const isOperator = identityOf(call).roles.includes('operator')
-  return isOperator && (await isFeatureOn(call.cluster, 'recorded_messages', groupId))
-    ? { isByOperator: true }
-    : {}
+/** Part of a command that queues mail. The rules for sellers leave alone what an operator sends. */
+export function markOperatorsMail(call: Call): { readonly isByOperator?: true } {
+  return identityOf(call).roles.includes('operator') ? { isByOperator: true } : {}
 }
 
 /**

@@ -1,4 +1,5 @@
-import { expect, onTestFinished, test } from 'vitest'
+import { omit } from 'es-toolkit'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import type { SellersBody } from '../../../protocol/office/billing/marketplace.ts'
 import { featureNumberOf, knownFeatures } from '../../../state-cluster/index.ts'
 import { Authority, issuer } from '../../../tests/support/authority.ts'
@@ -62,11 +63,23 @@ async function openHouse(settings: Readonly<Record<string, unknown>> = {}) {
       const invited = await post(operator, '/staff', { name, role: 'seller' })
       return { id: String(invited['id']), token: await redeem(invited) }
     },
-    /** Runs `create` as the last release would, and then switches the feature on. */
+    /** Runs `create` as a release before `own_sales` did, and then switches the feature on. */
     async beforeUpgrade<Made>(create: () => Promise<Made>): Promise<Made> {
       const { group, house: stored } = cluster.state
       group.features = knownFeatures.filter((one) => one !== featureNumberOf('own_sales'))
+      // Such a server said nothing about the owner of a sale, and remembered no operator.
+      const propose = cluster.propose.bind(cluster)
+      const spy = vi.spyOn(cluster, 'propose').mockImplementation(async (groupId, command, ...more) => {
+        if (command.type === 'note_own_seller') return { ok: false, code: 'terms_invalid' }
+        return propose(
+          groupId,
+          command.type === 'create_sale' ? omit(command, ['listedAs']) : command,
+          ...more,
+        )
+      })
       const made = await create()
+      spy.mockRestore()
+
       const { settings } = stored
       await cluster.propose(firstGroup(cluster), {
         type: 'configure_house',

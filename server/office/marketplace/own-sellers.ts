@@ -6,7 +6,7 @@
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { isKnownOperator } from '../../../protocol/sales/seller-standing.ts'
 import { isOutside } from '../../../protocol/user-ids.ts'
-import { type Cluster, ClusterError, featureNameOf, reads } from '../../../state-cluster/index.ts'
+import { type Cluster, ClusterError, reads } from '../../../state-cluster/index.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import { hasRole, type Identity } from '../../engine/auth/auth.ts'
 import { operatorId, subjectOf } from '../../engine/auth/caller.ts'
@@ -36,11 +36,10 @@ export class OwnSellers {
     }
   }
 
-  /** Resolves with false if the state cannot take the facts yet. */
+  /** Resolves with false if the state has refused the facts. */
   async #remember(caller: Identity): Promise<boolean> {
     const groupId = firstGroup(this.#cluster)
-    const { earlierSellers, features } = await this.#cluster.read(reads.house, { groupId })
-    if (!features.map(featureNameOf).includes('own_sales')) return false
+    const { earlierSellers } = await this.#cluster.read(reads.house, { groupId })
 
     // A house without earlier listings needs only the provider's operators, whose guests it keeps when they leave.
     const subject = subjectOf(caller)

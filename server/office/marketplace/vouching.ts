@@ -4,7 +4,7 @@ import type { SubjectId } from '../../../protocol/ids.ts'
 import type { SellersBody } from '../../../protocol/office/billing/marketplace.ts'
 import { platformId } from '../../../protocol/office/billing/marketplace-terms.ts'
 import { decideStanding } from '../../../protocol/sales/seller-standing.ts'
-import { type Cluster, ClusterError, type Consignor, reads } from '../../../state-cluster/index.ts'
+import { type Cluster, type Consignor, reads } from '../../../state-cluster/index.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import { senderOf } from '../../engine/http/call-parts.ts'
 import type { Call } from '../../engine/http/route.ts'
@@ -16,14 +16,8 @@ import { readSellerFacts } from '../directory/seller-standings.ts'
 type Review = NonNullable<SellersBody['review']>
 
 async function readGroupSellers(cluster: Cluster) {
-  try {
-    const groups = cluster.groups.map((groupId) => cluster.read(reads.groupSellers, { groupId }))
-    return (await Promise.all(groups)).flat()
-  } catch (error) {
-    // Fallback for release 0.12.0, whose state nodes lack the read.
-    if (error instanceof ClusterError && error.code === 'unsupported') return []
-    throw error
-  }
+  const groups = cluster.groups.map((groupId) => cluster.read(reads.groupSellers, { groupId }))
+  return (await Promise.all(groups)).flat()
 }
 
 /** `register` is the whole register of consignors. Rejects with `ClusterError`. */
@@ -66,11 +60,10 @@ export async function endGuestLinks(call: Call, sellerId: SubjectId): Promise<vo
     .map(({ id }) => id)
   if (ofSales.length === 0) return
 
-  // Without the feature, only the links that the seller made can be named.
   await cluster.propose(firstGroup(cluster), {
     type: 'revoke_links',
     issuer: sellerId,
     by: senderOf(call, undefined),
-    ...(facts.hasOwnSales && { ofSales }),
+    ofSales,
   })
 }

@@ -17,7 +17,7 @@ import type {
   ResultsImportedBody,
 } from '../../../protocol/office/platform-results.ts'
 import { lotIdOf } from '../../../protocol/sales/lots.ts'
-import { ClusterError, type Command, type Rejected, reads } from '../../../state-cluster/index.ts'
+import { type Command, type Rejected, reads } from '../../../state-cluster/index.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
 import { type Explained, jsonAnswer } from '../../engine/http/answers.ts'
 import { actorOf, identityOf, propose } from '../../engine/http/call-parts.ts'
@@ -94,11 +94,7 @@ async function previewResult(
 
   const auctionId = lotIdOf(saleId, row.lot)
   const wanted = { saleId, auctionId, price: row.hammerPrice, ...(buyer.id && { personId: buyer.id }) }
-  const refusal = await cluster.read(reads.resultRefusal, wanted).catch((error: unknown) => {
-    // Fallback for release 0.12.0, whose state nodes lack the read.
-    if (error instanceof ClusterError && error.code === 'unsupported') return undefined
-    throw error
-  })
+  const refusal = await cluster.read(reads.resultRefusal, wanted)
   if (refusal === undefined) return plan
 
   const reply = { ok: false, ...refusal } as Rejected

@@ -19,7 +19,7 @@ export function eveningHandlers(config: Pick<ServerConfig, 'smtpUrl'>) {
     async announceSale(call, { email: byMail, ...body }, { id: saleId }) {
       if (byMail && config.smtpUrl === undefined)
         return problemAnswer('field_invalid', { detail: 'email must be false, because e-mail is not set up' })
-      const mark = byMail && (await markOperatorsMail(call, groupOf(call.cluster, saleId)))
+      const mark = byMail && markOperatorsMail(call)
       return await change(call, { type: 'announce_sale', ...actorOf(call), saleId, byMail, ...body, ...mark })
     },
     endAnnouncement: (call, _, { id: saleId }) =>

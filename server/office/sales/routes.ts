@@ -30,8 +30,7 @@ import {
   type SaleView,
   saleFault,
 } from '../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../engine/access/features.ts'
-import { chooseListedAs, markListing } from '../../engine/access/listed-as.ts'
+import { chooseListedAs } from '../../engine/access/listed-as.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import { createInCurrency } from '../../engine/auctions/default-currency.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
@@ -139,7 +138,7 @@ async function proposeSale(
     saleId,
     terms,
     ...(draft === true && { isDraft: true as const }),
-    ...(await markListing(cluster, saleId, chooseListedAs(identityOf(call)))),
+    listedAs: chooseListedAs(identityOf(call)),
   } as const
   const reply = await propose(cluster, groupOf(cluster, saleId), command, call.span)
   if (!reply.ok) return rejectionAnswer(reply)
@@ -237,13 +236,12 @@ async function proposeAdmission(
   const isKnown = !holder.operator && (await maySeePerson(cluster, identityOf(call), decision.bidderId))
   const mail = smtpUrl !== undefined && { mailThrough: serverId as ServerId }
   const groupId = groupOf(cluster, decision.saleId)
-  const keepsLimit = limit === undefined && (await isFeatureOn(cluster, 'paused_webhooks', groupId))
   const command = {
     type: 'admit_bidder',
     ...holder,
     ...decision,
     ...(typeof limit === 'number' && { limit }),
-    ...(keepsLimit && { keepsLimit }),
+    ...(limit === undefined && { keepsLimit: true as const }),
     ...(isKnown && { isKnown }),
     ...mail,
   } as const

@@ -3,13 +3,7 @@ import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import { currentAfterCloseMs, pageLimitDefault } from '../../../protocol/limits.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import type { SaleBody, SalesBody } from '../../../protocol/sales/sale-answers.ts'
-import {
-  type Cluster,
-  ClusterError,
-  placeOfSale,
-  reads,
-  type SaleView,
-} from '../../../state-cluster/index.ts'
+import { placeOfSale, reads, type SaleView } from '../../../state-cluster/index.ts'
 import { isStaff } from '../../engine/access/policy.ts'
 import { maySeeSale } from '../../engine/access/sale-access.ts'
 import { type Caller, expireAfter } from '../../engine/dependencies.ts'
@@ -33,28 +27,15 @@ function isRecent(call: Caller, sale: SaleView, nowMs: number): boolean {
   return leftMs >= 0
 }
 
-/** Returns a test of whether a sale has a lot that has not ended. Rejects with `ClusterError`. */
-async function readUnfinished(cluster: Cluster): Promise<(sale: SaleView) => boolean> {
-  try {
-    const ids = new Set(await cluster.read(reads.unfinishedSales, {}))
-    return ({ id }) => ids.has(id)
-  } catch (error) {
-    // Fallback for release 0.12.0, whose state nodes lack the read.
-    if (error instanceof ClusterError && error.code === 'unsupported')
-      return ({ terms }) => terms.closesAtMs === undefined
-    throw error
-  }
-}
-
 /**
  * Returns a function that ranks a sale's claim to a place among the current ones, which is 0 if it is not current.
  * Dates alone do not tell, because a lot may have its own close, be paused, or wait for an auctioneer.
  */
 async function readRanks(call: Pick<Call, 'cluster'>, nowMs: number): Promise<(sale: SaleView) => number> {
-  const isUnfinished = await readUnfinished(call.cluster)
+  const unfinishedIds = new Set(await call.cluster.read(reads.unfinishedSales, {}))
   return (sale) => {
     if (sale.stage === 'draft' || sale.lots === 0) return 0
-    return (isUnfinished(sale) ? 2 : 0) + (isRecent(call, sale, nowMs) ? 1 : 0)
+    return (unfinishedIds.has(sale.id) ? 2 : 0) + (isRecent(call, sale, nowMs) ? 1 : 0)
   }
 }
 

@@ -216,8 +216,8 @@ export interface MailSource {
   forgetWarning(buyerId: SubjectId, position: number): Promise<void>
   /** Records whether the mail server refused the latest message to this person for good. */
   noteBounce?(buyerId: SubjectId, verdict: MailVerdict): Promise<void>
-  /** Records a message's fate for its reader's page. Returns false until an upgrade has finished. */
-  noteFate(notice: MailNotice, fate: MessageFate, channel: 'mail' | 'text'): Promise<boolean>
+  /** Records a message's fate for its reader's page. */
+  noteFate(notice: MailNotice, fate: MessageFate, channel: 'mail' | 'text'): Promise<void>
   /** Replaces the parts of the history that are present. */
   noteHistory(buyerId: SubjectId, history: MailHistory): Promise<void>
 }

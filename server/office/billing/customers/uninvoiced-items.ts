@@ -1,7 +1,7 @@
 /** Lists the sold single items that are in no balance. Source: docs/internals/spec.md CUSTOMER12. */
 import type { GroupId } from '../../../../protocol/ids.ts'
 import type { DebtorsBody } from '../../../../protocol/office/billing/customers.ts'
-import { ClusterError, reads } from '../../../../state-cluster/index.ts'
+import { reads } from '../../../../state-cluster/index.ts'
 import { may } from '../../../engine/access/policy.ts'
 import { subjectOf } from '../../../engine/auth/caller.ts'
 import type { Call } from '../../../engine/http/route.ts'
@@ -11,13 +11,7 @@ import { disclose, readRecipients } from '../invoice-reader.ts'
 
 async function readGroup({ cluster, identity }: Call, groupId: GroupId) {
   const sellerId = may(identity, 'money.read') ? undefined : subjectOf(identity)
-  try {
-    return await cluster.read(reads.uninvoicedItems, { groupId, ...(sellerId && { sellerId }) })
-  } catch (error) {
-    // Fallback for release 0.12.0, whose state nodes have no such index.
-    if (error instanceof ClusterError && error.code === 'unsupported') return { items: [], hasEarlier: false }
-    throw error
-  }
+  return await cluster.read(reads.uninvoicedItems, { groupId, ...(sellerId && { sellerId }) })
 }
 
 /** Rejects with `ClusterError`. */

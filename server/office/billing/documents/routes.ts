@@ -281,7 +281,7 @@ async function queueMail(
   const obstacle = findMailObstacle(person, kind)
   if (obstacle !== undefined) return refuse(obstacleWords[obstacle])
 
-  const sender = await markOperatorsMail(call)
+  const sender = markOperatorsMail(call)
   const seller = sender.isByOperator ? undefined : await readSeller(cluster, findHomeId(about))
   if (seller !== undefined && !(await hasChosenSeller(cluster, { about, kind, seller }, person)))
     return refuse(notChosenWords)

@@ -231,7 +231,7 @@ async function send(
     if (refusal !== undefined) return rejectionAnswer(refusal)
   }
   const recordsAmounts = kind !== 'reminder'
-  const mark = await markOperatorsMail(call, cluster.groupOf(book.id as AuctionId))
+  const mark = markOperatorsMail(call)
   let queued = 0
   for (const some of chunk(due, recipientsPerMailing)) {
     const recipients = some.map(({ id }) => id)

@@ -17,7 +17,6 @@ import {
   type Reply,
   reads,
 } from '../../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../../engine/access/features.ts'
 import { firstGroup } from '../../../engine/access/revoked.ts'
 import type { Call } from '../../../engine/http/route.ts'
 import { endLinks } from '../../billing/paddle-links.ts'
@@ -67,7 +66,6 @@ export async function previewErasure(
 ): Promise<NonNullable<BuyerProfileBody['erasure']>> {
   const { cluster } = sources
   const preview = { hasUnpaid: hasUnpaid(await findDebts(sources, person)) }
-  if (!(await isFeatureOn(cluster, 'named_acts'))) return preview
 
   const times = await Promise.all(
     cluster.groups.map((groupId) =>

@@ -20,7 +20,6 @@ import {
   type StaffTerms,
   termsOfSection,
 } from '../../../../state-cluster/index.ts'
-import { isFeatureOn } from '../../../engine/access/features.ts'
 import { copyLotTerms } from './copied-terms.ts'
 
 export interface StepContext {
@@ -188,7 +187,6 @@ export async function carrySomeLots<Work extends Carrying>(
       )
     }),
   )
-  const keepsConsignors = await isFeatureOn(cluster, 'kept_results')
   const outcomes = chosen.map(
     async ({ consignor, id, lot, private: fields, terms, way }, at): Promise<Outcome> => {
       if (refusals[at] !== undefined) return { lot, refusal: refusals[at] }
@@ -210,7 +208,7 @@ export async function carrySomeLots<Work extends Carrying>(
         ),
         ...(changes.firstLot !== undefined && { firstLot: changes.firstLot }),
         ...(holdReason !== undefined && { holdReason }),
-        ...(keepsConsignors && consignor && { consignorId: consignor.id }),
+        ...(consignor && { consignorId: consignor.id }),
       })
       if (!reply.ok && way === 'move') await restore(cluster, work, lot, { moveId, to })
       return { lot, refusal: readRefusal(reply) }

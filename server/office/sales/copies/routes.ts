@@ -9,7 +9,7 @@ import { isOfAnyDemo } from '../../../../protocol/sales/demo.ts'
 import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import { isPractice, practicePrefix } from '../../../../protocol/sales/practice.ts'
 import { type Cluster, reads, type SaleView, saleFault } from '../../../../state-cluster/index.ts'
-import { chooseListedAs, markListing } from '../../../engine/access/listed-as.ts'
+import { chooseListedAs } from '../../../engine/access/listed-as.ts'
 import { findStanding, may } from '../../../engine/access/policy.ts'
 import { findSale } from '../../../engine/access/sale-access.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
@@ -131,7 +131,7 @@ async function copySale(
     : await readCopyOwner(call.cluster, caller, sale)
   const { refusal, result } = await job.run(id, {
     ...work,
-    ...(listedAs && (await markListing(call.cluster, to, listedAs))),
+    ...(listedAs && { listedAs }),
     ...(findStanding(caller, sale) === 'independent' && { limitedId: sale.sellerId }),
     to,
     askedAtMs,
