@@ -1,5 +1,5 @@
 /** Chooses the trading session that a `martillo order` command acts in. Source: docs/internals/spec.md ORDER9. */
-import { clientSessions, findClientSession } from '../../protocol/exchange/client-sessions.ts'
+import { clientSessions } from '../../protocol/exchange/client-sessions.ts'
 import type { SingleRequest } from '../../protocol/exchange/exchange.ts'
 import type { AccountBody, OwnOrderBody } from '../../protocol/exchange/exchange-answers.ts'
 import { pageLimitMax, sessionsPerAccountMax } from '../../protocol/limits.ts'
@@ -45,7 +45,7 @@ async function findDefaultSession(
   account: AccountBody,
   numbered: readonly SingleRequest[],
 ): Promise<number> {
-  const own = findClientSession('commandLine', account)
+  const own = clientSessions.commandLine
   const { numbers } = account
   const requests = numbered.filter(({ type }) => type !== 'cancel_order')
   const areUsed = requests.length > 0 && requests.every(({ number }) => number <= (numbers[0] ?? 0))
@@ -80,7 +80,7 @@ export async function findSessionOfOrder(
 
   const account = await readWholeAccount(http, findMarket({ bookId }))
   const matches = account.orders.filter((order) => order.bookId === bookId && order.number === number)
-  if (matches.length <= 1) return matches[0]?.session ?? findClientSession('commandLine', account)
+  if (matches.length <= 1) return matches[0]?.session ?? clientSessions.commandLine
 
   const choices = matches.map(
     ({ left, session, side }) => `  session ${describeSession(session)}: ${side} ${left}`,

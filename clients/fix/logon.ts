@@ -9,7 +9,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { InvariantError } from '../../lib/runtime/assert.ts'
 import type { Clock } from '../../lib/runtime/clock.ts'
-import { findClientSession, lastProgramSession } from '../../protocol/exchange/client-sessions.ts'
+import { clientSessions, lastProgramSession } from '../../protocol/exchange/client-sessions.ts'
 import type { AccountBody } from '../../protocol/exchange/exchange-answers.ts'
 import { isId } from '../../protocol/ids.ts'
 import { ClientError, ProblemError, type Transport } from '../core/index.ts'
@@ -122,7 +122,7 @@ function locateSession(
   }
   if (sub !== undefined) return locate(Number(sub))
 
-  const own = locate(findClientSession('fix', owner))
+  const own = locate(clientSessions.fix)
   return [own, locate(0)].find(({ path }) => existsSync(path)) ?? own
 }
 

@@ -153,10 +153,8 @@ export const accountBody = z.strictObject({
   suspended: z.boolean(),
   seq: count,
   numbers: list(count).describe('The highest number that was used in each session'),
-  hasClientSessions: z
-    .literal(true)
-    .exactOptional()
-    .describe('Sessions 16 to 18 exist. Absent while an upgrade from 0.12.0 is unfinished'),
+  // Fallback for release 0.13.0, whose clients use session 0 unless this is set.
+  hasClientSessions: z.literal(true).exactOptional().describe('Sessions 16 to 18 exist. Always true'),
   balances: list(z.strictObject({ asset: z.string(), available: count, held: count })),
   orders: list(ownOrder),
   next: count.exactOptional(),

@@ -18,7 +18,7 @@ export const pictureStored = z.strictObject({
 export type PictureStoredBody = z.infer<typeof pictureStored>
 
 /** The names of the features that the pages must be able to do without. Only those that the last release lacks belong here. */
-export type PageFeature = 'kept_results' | 'named_acts'
+export type PageFeature = never
 
 export const signInMethods = z.strictObject({
   registration: z.boolean().describe('Whether anyone may register as a buyer'),

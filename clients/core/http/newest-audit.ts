@@ -116,8 +116,7 @@ export class NewestAudit {
     const query = { ...this.#options.filter, size, before, bidder, limit: screenLines }
     const page = await callRoute(this.#http, 'GET /ledger/:group/audit/:id', { group, id, query })
 
-    // Fallback for release 0.12.0, which ignores `before` and would pass its oldest entries off as the newest.
-    if (page.names === undefined) invalid('the server’s upgrade is not finished')
+    if (page.names === undefined) invalid('the response has no names')
 
     for (const person of page.names.people) this.people.set(person.id, person)
     for (const sale of page.names.sales) for (const one of sale.ids) this.sales.set(one, sale)

@@ -8,22 +8,7 @@ import { featuresOn } from './features.ts'
 import { type NewerField, refuseNewerFields } from './newer-fields.ts'
 
 /** The newer fields and queries that the previous release may ignore, by the reason why no page suffers from that. */
-const harmless: Record<string, readonly string[]> = {
-  'the client sends it only in a batch without a book, which an older server refuses': [
-    'POST /orders/batch requests.bookId',
-    'POST /orders/batch requests.marketId',
-    'POST /orders/batch requests.upTo',
-    'POST /orders/batch withProblems',
-  ],
-  'an older server takes every text as an id': ['POST /blocks asId', 'POST /tokens/revoke asId'],
-  'an older server sends no names, so the audit viewer says that the upgrade is not finished': [
-    'GET /ledger/{group}/audit/{id} ?acts',
-    'GET /ledger/{group}/audit/{id} ?before',
-    'GET /ledger/{group}/audit/{id} ?person',
-  ],
-  'without it, the dialog says what stays but gives no date': ['GET /buyers/{id} ?erasure'],
-  'without it, the page shows no review of sellers': ['GET /marketplace/sellers ?review'],
-}
+const harmless: Record<string, readonly string[]> = {}
 
 afterEach(() => {
   featuresOn.value = undefined

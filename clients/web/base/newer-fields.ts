@@ -10,11 +10,7 @@ import { t } from './text.ts'
 export type NewerField = readonly [path: RegExp, field: string, feature: PageFeature]
 
 /** The fields that the previous release does not know. */
-const newerFields: readonly NewerField[] = [
-  [/^\/auctions\/[^/]+\/reopen$/, 'override', 'kept_results'],
-  [/^\/tokens\/revoke$/, 'dryRun', 'named_acts'],
-  [/^\/sales\/[^/]+\/staff\//, 'dryRun', 'named_acts'],
-]
+const newerFields: readonly NewerField[] = []
 
 export function refuseNewerFields(path: string, body: unknown, fields = newerFields): void {
   for (const [pattern, field, feature] of fields)

@@ -8,7 +8,6 @@ import { ProblemError } from '../../core/index.ts'
 import { numberOf } from '../auction/sale-lots.ts'
 import type { App } from '../base/app.ts'
 import { InputError } from '../base/errors.ts'
-import { isFeatureOn } from '../base/features.ts'
 import { promiseMail } from '../base/mail-promise.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
@@ -82,7 +81,6 @@ export async function reopenLot(
   const isOnlyHammer = reopening?.isInvoiced === false && !reopening.hasPayment && override.length === 0
   if (!(isAtDesk && isOnlyHammer) && !(await confirmReopening(ask, desk))) return undefined
 
-  // Until the upgrade is finished, the server decides by its earlier rule, and takes no override.
-  const body = override.length > 0 && isFeatureOn('kept_results') ? { override: [...override] } : {}
+  const body = override.length > 0 ? { override: [...override] } : {}
   return await callRoute(http, 'POST /auctions/:id/reopen', { id, body }).catch(explainRefusal)
 }

@@ -3,8 +3,8 @@
  *
  * An order without a response is retried for a while under the same number, so it is placed only once.
  */
-import { findClientSession } from '../../../protocol/exchange/client-sessions.ts'
-import type { AccountBody, OwnOrderBody } from '../../../protocol/exchange/exchange-answers.ts'
+import { clientSessions } from '../../../protocol/exchange/client-sessions.ts'
+import type { OwnOrderBody } from '../../../protocol/exchange/exchange-answers.ts'
 import type { RejectionCode } from '../../../protocol/rejection-codes.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { type Execution, readExecutions } from '../../core/exchange/executions.ts'
@@ -29,8 +29,6 @@ export interface OrderOutcome {
 
 export interface TradeRequestsOptions {
   readonly marketId: string
-  /** The account that the page shows, once it has loaded. */
-  readonly readAccount: () => AccountBody | undefined
   /** Called when an order got no response and is being retried. */
   readonly onSilence: () => void
 }
@@ -57,9 +55,7 @@ export class TradeRequests {
 
   /** Rejects with the server's error if the order is refused. */
   async place(terms: NewOrder): Promise<OrderOutcome> {
-    const { marketId, readAccount } = this.#options
-    const account = readAccount() ?? (await this.#app.http.account(marketId, { limit: 1 }))
-    const order = { ...terms, session: findClientSession('page', account) }
+    const order = { ...terms, session: clientSessions.page }
 
     const untilMs = performance.now() + patienceMs
     const { answer, number } = await placeOrder(this.#app.http, order, async () => {

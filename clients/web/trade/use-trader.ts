@@ -31,7 +31,6 @@ export function useTrader(marketId: string): Trader | undefined {
     () =>
       new TradeRequests(app, {
         marketId,
-        readAccount: () => account.peek(),
         onSilence() {
           isRetrying.value = true
         },

@@ -5,7 +5,6 @@ import { hasAuctioneer } from '../../../../protocol/sales/sale-kinds.ts'
 import { isEnded } from '../../../core/index.ts'
 import { findSection } from '../../auction/sale-words.ts'
 import { InputError } from '../../base/errors.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { promiseMail } from '../../base/mail-promise.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -151,8 +150,7 @@ function ReopenDialog({ catalogue: { sale }, section, retake, onClose }: DialogP
         <Form submit={t`Reopen the lots`} onSubmit={reopen}>
           <p>
             {t`The lots open again with their bids, and unpaid invoices for them are cancelled.`}{' '}
-            {isFeatureOn('kept_results') &&
-              t`A lot stays closed if it was paid for, collected, corrected or cancelled since.`}{' '}
+            {t`A lot stays closed if it was paid for, collected, corrected or cancelled since.`}{' '}
             {promiseMail(t`Bidders who get e-mail alerts are told.`)}{' '}
             {tGuests`To tell every guest, use “Announce”.`}
           </p>

@@ -18,7 +18,7 @@ import { confirmUndoing } from '../../staff/confirm-undoing.ts'
 import { useOpenDialog } from '../../staff/dialog-host.tsx'
 import { Permitted, useMay } from '../../staff/permissions.tsx'
 import { PersonLink } from '../../staff/person-link.tsx'
-import { changePaddle, type PaddleStatus } from '../paddle-changes.ts'
+import type { PaddleStatus } from '../paddle-statuses.ts'
 import { BlockForm } from '../people/block-form.tsx'
 import './door.css'
 
@@ -55,20 +55,14 @@ export function useRequestRows(sale: SaleBody, door: DoorBody | undefined): read
   ]
 }
 
-/** The paddle is read first, so that it keeps its own limit. */
 async function setStatus(
   http: HouseHttp,
   sale: SaleBody,
   bidderId: SubjectId,
-  number: number,
   status: PaddleStatus,
   why: { readonly reason?: string } = {},
 ): Promise<void> {
-  const { paddles } = await http.paddles(sale.id, { after: number - 1, limit: 1 })
-  const paddle = paddles.find((one) => one.bidderId === bidderId)
-  await (paddle
-    ? changePaddle(http, sale, paddle, { status, ...why })
-    : http.admitBidder(sale.id, { bidderId, status, ...why }))
+  await http.admitBidder(sale.id, { bidderId, status, ...why })
 }
 
 interface WaitingProps {
@@ -78,7 +72,7 @@ interface WaitingProps {
 function WaitingPaddle({ sale, guest }: WaitingProps & { readonly guest: DoorGuestBody }): JSX.Element {
   const { http } = useApp()
   const { id, name, paddle = 1 } = guest
-  const decide = (status: PaddleStatus) => () => setStatus(http, sale, id, paddle, status)
+  const decide = (status: PaddleStatus) => () => setStatus(http, sale, id, status)
   const title = (
     <>
       <PersonLink id={id} saleId={sale.id}>
@@ -131,7 +125,7 @@ function WaitingPledge({ sale, pledge }: WaitingProps & { readonly pledge: Pledg
           bidderId={bidderId}
           saleId={sale.id}
           removesAll
-          block={(why) => setStatus(http, sale, bidderId, paddle, 'blocked', why)}
+          block={(why) => setStatus(http, sale, bidderId, 'blocked', why)}
           onDone={finish}
         />
       </Dialog>

@@ -7,7 +7,6 @@ import type { BlocksBody } from '../../../../protocol/sales/sale-answers.ts'
 import { decodeUserId, isUserId } from '../../../../protocol/user-ids.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { allPages } from '../../base/all-pages.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { houseUrlOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -91,14 +90,10 @@ export function RevokePanel(): JSX.Element {
   const account = useSignal('')
   async function revoke(): Promise<string | undefined> {
     const subject = readAccount(account)
-    // An older server would revoke in place of a dry run.
-    const trial = isFeatureOn('named_acts')
-      ? await app.http.revokeTokens({ subject, dryRun: true })
-      : undefined
-    const question =
-      trial && !trial.matched
-        ? warnOfNoMatch(subject)
-        : t`Revoke all links and tokens of ${trial?.matched ? nameMatch(trial.matched) : subject}?`
+    const trial = await app.http.revokeTokens({ subject, dryRun: true })
+    const question = trial.matched
+      ? t`Revoke all links and tokens of ${nameMatch(trial.matched)}?`
+      : warnOfNoMatch(subject)
     if (!(await app.ask(question, t`Revoke`))) return undefined
 
     // The typed text is sent, because the server then also ends a token whose subject is that text.

@@ -1,7 +1,7 @@
 /** Invites a member of staff, who can get a first job in the same step. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { SaleJob } from '../../../../protocol/http/permissions.ts'
+import { type SaleJob, saleJobs } from '../../../../protocol/http/permissions.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { nameLengthMax } from '../../../../protocol/limits.ts'
 import { orderedNameKey } from '../../../../protocol/office/same-guest.ts'
@@ -15,7 +15,7 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Form, TextField } from '../../base/ui/form.tsx'
 import { Panel, SelectField } from '../../staff/parts.tsx'
 import { blameField } from '../people/fields.tsx'
-import { duties, listOfferedJobs } from './jobs-dialog.tsx'
+import { duties } from './jobs-dialog.tsx'
 import { jobWords } from './words.ts'
 
 export const roleWords: Readonly<Record<StaffRole, string>> = {
@@ -109,7 +109,7 @@ export function InvitePanel({ sale, onInvited }: InviteProps): JSX.Element {
             value={job}
             options={[
               ['', t`No job`],
-              ...listOfferedJobs().map((one) => [one, `${jobWords[one]}: ${duties[one]}`] as const),
+              ...saleJobs.map((one) => [one, `${jobWords[one]}: ${duties[one]}`] as const),
             ]}
           />
         )}

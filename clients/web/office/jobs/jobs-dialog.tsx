@@ -6,7 +6,6 @@ import { type SaleJob, saleJobs } from '../../../../protocol/http/permissions.ts
 import { isId, type SaleId, type SubjectId } from '../../../../protocol/ids.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import type { HouseHttp } from '../../../core/index.ts'
-import { isFeatureOn } from '../../base/features.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
@@ -32,9 +31,6 @@ export const duties: Readonly<Record<SaleJob, string>> = {
   door: t`adds bidders, and gives out paddles`,
   cataloguer: t`adds and edits lots until they have a result, without reserves or money`,
 }
-
-export const listOfferedJobs = (): readonly SaleJob[] =>
-  saleJobs.filter((job) => job !== 'cataloguer' || isFeatureOn('named_acts'))
 
 interface JobsDialogProps {
   readonly saleId: SaleId
@@ -63,8 +59,7 @@ export function JobsDialog({ saleId, sellerId, member, onClose }: JobsDialogProp
   /** Resolves with `undefined` if the text matches nobody, and the user has stopped there. */
   async function findTypedId(): Promise<string | undefined> {
     const subject = account.value.trim()
-    // An older server would set the jobs in place of a dry run.
-    if (member.id !== '' || !isFeatureOn('named_acts')) return subject
+    if (member.id !== '') return subject
 
     const { matched } = await apiOf(http).setSaleStaff({
       id: saleId,
@@ -105,7 +100,7 @@ export function JobsDialog({ saleId, sellerId, member, onClose }: JobsDialogProp
           <Checkbox label={t`Auctioneer: everything except reserves and jobs`} checked={isAuctioneer} />
         )}
         {!(choosesAuctioneers && isAuctioneer.value) &&
-          listOfferedJobs().map((job) => (
+          saleJobs.map((job) => (
             <Checkbox key={job} label={`${jobWords[job]}: ${duties[job]}`} checked={edits.bind(job)} />
           ))}
         <p class="hint">{t`With no job ticked, the person no longer works on this sale.`}</p>

@@ -11,7 +11,6 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { confirmDespiteDebts } from '../../staff/debt-warning.tsx'
-import { changePaddle } from '../paddle-changes.ts'
 
 /** Accounts from an integrator's tokens have no name. */
 export const holderOf = ({ name, bidderId, isErased }: PaddleBody): string =>
@@ -28,7 +27,7 @@ export async function decidePaddle(
     status === 'refused' ||
     (await confirmDespiteDebts(app, holderOf(paddle), paddle.otherDebts, t`Approve anyway`))
   )
-    await changePaddle(app.http, sale, paddle, { status })
+    await app.http.admitBidder(sale.id, { bidderId: paddle.bidderId, status })
 }
 
 interface LimitDialogProps {

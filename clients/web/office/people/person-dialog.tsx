@@ -14,7 +14,6 @@ import { Checkbox, Form } from '../../base/ui/form.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
 import { AccountWarning, DebtWarning } from '../../staff/debt-warning.tsx'
 import { SelectField, useIsOperator } from '../../staff/parts.tsx'
-import { changePaddle } from '../paddle-changes.ts'
 import { BlockForm } from './block-form.tsx'
 import {
   blameField,
@@ -94,10 +93,10 @@ export function PaddleDialog(props: PersonProps & { readonly number?: number | u
     const { paddle: before, record } = await findInSale(http, sale, person.id)
     if (!(await confirmNumber(app, record, number))) return
 
-    const { paddle } = await (before === undefined
-      ? http.admitBidder(sale.id, { bidderId: person.id, status: 'approved', ...change })
-      : changePaddle(http, sale, before, { status: 'approved', ...change })
-    ).catch(blameField)
+    const bidderId = before?.bidderId ?? person.id
+    const { paddle } = await http
+      .admitBidder(sale.id, { bidderId, status: 'approved', ...change })
+      .catch(blameField)
     onDone(t`${person.name} has paddle ${paddle}.`)
   }
   const hint =
@@ -134,8 +133,8 @@ export function BlockDialog(props: BlockProps): JSX.Element {
   async function block(why: { readonly reason?: string }): Promise<void> {
     const paddle = sale && (await findInSale(http, sale, person.id)).paddle
     if (sale === undefined) await http.blockBidder({ bidderId: person.id, ...why })
-    else if (paddle !== undefined) await changePaddle(http, sale, paddle, { status: 'blocked', ...why })
-    else await http.admitBidder(sale.id, { bidderId: person.id, status: 'blocked', ...why })
+    else
+      await http.admitBidder(sale.id, { bidderId: paddle?.bidderId ?? person.id, status: 'blocked', ...why })
   }
   const all = isOperator ? [['', t`All sales`] as const] : []
   return (
@@ -167,5 +166,5 @@ export async function unblock(
   if (isOperator || sale === undefined) await http.blockBidder({ bidderId, blocked: false })
   const paddle = sale && (await findInSale(http, sale, bidderId)).paddle
   if (sale !== undefined && paddle?.status === 'blocked')
-    await changePaddle(http, sale, paddle, { status: 'approved' })
+    await http.admitBidder(sale.id, { bidderId: paddle.bidderId, status: 'approved' })
 }
