@@ -293,11 +293,9 @@ export class Deployment {
   async restore(): Promise<void> {
     await this.#station.kill()
     this.#station = this.#createStation()
-    // Fallback for release 0.12.0, which does not know this option.
-    const purpose = this.isOfCheckout ? ['--live'] : []
     for (const args of [
       ['verify', this.#backupFile],
-      ['restore', this.#backupFile, ...purpose, '--data', this.#station.dataDir],
+      ['restore', this.#backupFile, '--live', '--data', this.#station.dataDir],
     ]) {
       const { code, stderr, stdout } = await collect(spawnMartillo(args, withoutInherited, this.#main)).exit
       if (code !== 0) throw new Finding(`${args[0]} failed`, stdout + stderr)

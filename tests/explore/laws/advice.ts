@@ -148,13 +148,8 @@ function* checkPayment(scene: Scene): Generator<Verdict> {
 /** The cashier who serves a guest collects for a single item as for a lot. */
 function* checkCashier(scene: Scene): Generator<Verdict> {
   const rule = "a cashier can collect a guest's debt"
-  const { lister, startsBeforeUpgrade } = scene.cast.setUp
-  const hasUnknownSeller =
-    startsBeforeUpgrade && lister !== 'olga' && scene.cast.singleItems.has(scene.saleId)
   for (const { code, path } of listAttempts(scene, 'payCashier'))
-    yield hasUnknownSeller
-      ? exempt(rule, 'a sale from before the upgrade does not say that it has the seller of the item')
-      : check(rule, code === undefined, `${path} got ${code}`)
+    yield check(rule, code === undefined, `${path} got ${code}`)
 }
 
 function* checkDeposits(scene: Scene): Generator<Verdict> {

@@ -4,7 +4,6 @@ import { isEqual, sum } from 'es-toolkit'
 import type { Json } from '../steps.ts'
 import type { View } from '../stories/view.ts'
 import { type Episode, isLive, listNew, type Scene } from './episode.ts'
-import { listSinceUpgrade } from './upgrade.ts'
 import { check, type Verdict } from './verdicts.ts'
 
 export const consignorRules = {
@@ -33,7 +32,7 @@ function findOwner(view: View, lotId: string): string | undefined {
 
 /** No story edits a lot's private fields, so its first consignor is its owner for good. */
 function findFirstOwner(scene: Scene, lotId: string): string | undefined {
-  const views = listSinceUpgrade(scene).map(({ before }) => before)
+  const views = [...scene.past, scene].map(({ before }) => before)
   return views.map((view) => findOwner(view, lotId)).find((id) => id !== undefined)
 }
 

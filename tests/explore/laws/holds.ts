@@ -62,9 +62,7 @@ function hasLeftDebt(view: View, bill: Bill, dispute: Json): boolean {
 function listUnsettled(view: View, bill: Bill): Json[] {
   const [lost, open] = partition(listDisputes(view, bill), ({ status }) => status === 'lost')
   const unpaid = lost.filter((one) => bill.net > 0 && hasLeftDebt(view, bill, one))
-  // Fallback for release 0.12.0, in which other money on the bill ends the hold for an open dispute.
-  const isCovered = view.awaitsUpgrade && sumBy(open, ({ amount }) => amount) <= -bill.net
-  return isCovered ? unpaid : [...open, ...unpaid]
+  return [...open, ...unpaid]
 }
 
 /** The unsettled disputes of the payments that this bill's people made for a partner, from whom they may be unlinked by now. */
@@ -137,8 +135,7 @@ function listCauses(view: View, purchase: Json): Record<'disputed' | 'shipping',
   const bills = listBuyerBills(view, purchase)
   const disputes = bills.flatMap((bill) => [
     ...listUnsettled(view, bill),
-    // Fallback for release 0.12.0, in which a dispute holds only the lots of the bill that it paid.
-    ...(view.awaitsUpgrade ? [] : listDisputesAsPartner(view, bill)),
+    ...listDisputesAsPartner(view, bill),
     ...listFarDisputes(view, bill),
     ...listRecalledDisputes(view, bill),
   ])

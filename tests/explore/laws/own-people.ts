@@ -5,7 +5,6 @@ import type { Json } from '../steps.ts'
 import { isGuest, isOperator, type Name } from '../stories/cast.ts'
 import type { Act, Refusal } from '../stories/stage.ts'
 import { listNew, type Scene } from './episode.ts'
-import { listSinceUpgrade } from './upgrade.ts'
 import { check, exempt, type Verdict } from './verdicts.ts'
 
 export const ownPeopleRules = {
@@ -203,27 +202,9 @@ function* checkMail(scene: Scene): Generator<Verdict> {
   }
 }
 
-/**
- * A sale from before the upgrade does not record whose it is, and the server learns that a provider's user is an operator
- * only from an act of theirs. Under a fee, only invited staff keep their powers there until then.
- */
-function hasUnknownLister(scene: Scene): boolean {
-  const { clerks, hasFee, lister, startsBeforeUpgrade } = scene.cast.setUp
-  if (!startsBeforeUpgrade || !hasFee || lister !== 'omar' || clerks === 'invited') return false
-  if (scene.stage.deployment.awaitsUpgrade) return true
-  return !listSinceUpgrade(scene)
-    .flatMap(({ acts }) => acts)
-    .some(({ actor, permission }) => actor === 'omar' && permission !== 'token')
-}
-
 export async function* ownPeopleCanWork(scene: Scene): AsyncGenerator<Verdict> {
   yield* checkMail(scene)
   yield* checkRequests(scene, ['olga', 'omar'])
-  if (hasUnknownLister(scene))
-    return yield exempt(
-      ownPeopleRules.permitted,
-      'the operator who listed the sale has not acted since the upgrade',
-    )
   yield* checkPermissions(scene)
   yield* checkRequests(scene, clerkNames)
 }

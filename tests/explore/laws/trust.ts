@@ -30,11 +30,7 @@ function isAgreed({ before }: Scene, purchase: Json): boolean {
 export function* sellerBindsNobody(scene: Scene): Generator<Verdict> {
   const { acts, after, before } = scene
   if (acts.length === 0 || acts.some(({ actor }) => actor !== 'sol')) return
-  const { hasFee, startsBeforeUpgrade } = scene.cast.setUp
-  if (!hasFee && startsBeforeUpgrade) {
-    const reason = 'without a fee, a sale from before the upgrade keeps the powers of staff for 30 days'
-    return yield exempt('an independent seller raises no debt', reason)
-  }
+  const { hasFee } = scene.cast.setUp
   const deed = acts.map(({ name }) => name).join(', ')
 
   const paddles = listPaddles(after).filter((one) => !listPaddles(before).includes(one))

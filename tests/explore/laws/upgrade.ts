@@ -9,12 +9,6 @@ import { check, type Verdict } from './verdicts.ts'
 
 const isUpgrade = ({ acts }: Episode): boolean => acts.some(({ name }) => name === 'upgrade')
 
-/** The episodes up to this one that began with every feature on. Without an upgrade in the story, those are all of them. */
-export function listSinceUpgrade(scene: Scene): Episode[] {
-  const episodes = [...scene.past, scene]
-  return episodes.slice(episodes.findLastIndex(isUpgrade) + 1)
-}
-
 const pickEach = (records: readonly Json[], key: string, fields: readonly string[]): Json =>
   Object.fromEntries(records.map((record) => [record[key], pick(record, fields)]))
 

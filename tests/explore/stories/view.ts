@@ -128,8 +128,6 @@ export class View {
   blockedIds: readonly string[] = []
   /** The lists that span sales, by path. They are read only around a move in a practice sale. */
   lists: Readonly<Record<string, Json>> = {}
-  /** Whether only the last release's features were on. */
-  awaitsUpgrade = false
   readonly #joinedPaddles: ReadonlyMap<string, string>
   readonly #keptIds: ReadonlyMap<string, string>
 
@@ -159,7 +157,6 @@ export class View {
       return [id, status === 200 ? body : undefined]
     })
     const view = new View(sales, Object.fromEntries(await Promise.all(people)), cast)
-    view.awaitsUpgrade = deployment.awaitsUpgrade
     view.auctions = await Promise.all(cast.auctions.map((id) => readAuction(deployment, id)))
     await view.#readConsignors(deployment, cast)
     if (deployment.orderMode !== undefined) await view.#readOrders(deployment)
