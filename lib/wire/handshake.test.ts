@@ -43,7 +43,7 @@ describe('hello', () => {
     const greeting = unpackTuple(encodeGreeting(new Uint8Array(32), true))
     const [magic, , , ...rest] = greeting
     expect(decodeGreeting(packTuple([magic, 5, 99, ...rest, 'more']))).toEqual({ hasSecret: true })
-    const hello = helloOf('peer', 3, { features: [1, 70], servesCalls: true })
+    const hello = helloOf('peer', 3, { features: [1, 70] })
     expect(decodeHello(packTuple([...unpackTuple(encodeHello(hello)), 'more']))).toEqual(hello)
   })
 

@@ -2,8 +2,7 @@
  * The handshake's messages, and the checks that decide whether to refuse the other side.
  *
  *     greeting: [magic, versionMin, version, nonce, has a secret]
- *     hello:    [role, clusterId, nodeId, instance, settingsHash, incarnation, serverId, principal, memberAsOf, features,
- *                servesCalls]
+ *     hello:    [role, clusterId, nodeId, instance, settingsHash, incarnation, serverId, principal, memberAsOf, features]
  *     refusal:  [code, reason]
  *
  * greeting.ts defines their order. The magic and the versions come first in every version, so that an
@@ -78,8 +77,6 @@ export interface Hello {
   readonly memberAsOf?: readonly number[]
   /** The feature numbers that a state node's or link client's version knows. Absent means none. */
   readonly features?: readonly number[]
-  /** Fallback for release 0.12.0, whose nodes still send this field. Nothing reads it. */
-  readonly servesCalls?: boolean
 }
 
 /** The identity that a side claims, as certificates name it: `state:1`, `server:NAME`, `monitor:NAME` or `tool:NAME`. */
@@ -175,7 +172,6 @@ const helloCodec: Codec<Hello> = message('hello', {
   principal: optional(text(160)),
   memberAsOf: optional(list(count)),
   features: added(list(count)),
-  servesCalls: added(flag),
 })
 
 export function encodeHello(hello: Hello): Uint8Array {

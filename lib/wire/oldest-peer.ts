@@ -7,4 +7,4 @@
  *
  * Source: docs/internals/spec.md COMPAT14.
  */
-export const oldestPeer = { release: '0.12.0', feature: 54 } as const
+export const oldestPeer = { release: '0.13.0', feature: 62 } as const

@@ -88,7 +88,7 @@ test('compose.yaml passes the public URL, mail, Stripe and the hold to the servi
     MARTILLO_SMTP_URL: 'smtps://mail.example.org',
     MARTILLO_MAIL_FROM: 'bids@example.org',
     MARTILLO_STRIPE_KEY: 'sk_test_1',
-    HOLD_MARTILLO_UPGRADE: '0.12.0',
+    HOLD_MARTILLO_UPGRADE: '0.13.0',
   }
   const services = Object.entries(parseCompose(text, shell).services)
   const listUsers = (name: keyof typeof shell): string[] =>

@@ -48,7 +48,7 @@ test('COMPAT14: the oldest peer is the last release, and its feature tells it fr
 
 test('COMPAT14: servers and pages can ask only about features above the floor', () => {
   expectTypeOf<'auction_formats'>().not.toExtend<NewFeatureName>()
-  expectTypeOf<'delivered_notices'>().not.toExtend<NewFeatureName>()
+  expectTypeOf<'named_acts'>().not.toExtend<NewFeatureName>()
   expectTypeOf<Exclude<PageFeature, NewFeatureName>>().toBeNever()
 })
 

@@ -277,7 +277,7 @@ export const standstillAnswer: Codec<Standstill | undefined> = optional(
 const welcome = message('link welcome', {
   groups: list(groupId, groupsMax),
   members: list(member, membersMax),
-  /** Fallback for release 0.12.0, whose nodes still send this field. Nothing reads it. */
+  /** Never set. It keeps its place, because the next field is found by its position. */
   reportsKeys: added(flag),
   /** Why the node is in drill mode, or `ended`. */
   drill: added(text()),

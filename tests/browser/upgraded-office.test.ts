@@ -1,25 +1,43 @@
 /** The office in Chromium, on a data directory that release 0.3.0 wrote. */
+import { symlinkSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import type { SaleId } from '../../protocol/ids.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { hasChromium, openChromium } from '../support/browser.ts'
 import { findButton, findLink, toCsvFile, waitForText } from '../support/journey.ts'
 import { refuseWebhooks } from '../support/kept-start.ts'
-import { removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
-import { holdUpgrade, readPart, unpackFiles } from '../support/releases.ts'
+import { builtMain, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import {
+  currentBuild,
+  holdUpgrade,
+  readPart,
+  unpackBuild,
+  unpackFiles,
+  withFeature,
+} from '../support/releases.ts'
 import { screens, tokenFor } from './views.ts'
+
+/** This build may have no feature above its floor, so the hold gets one to keep off. Returns the path of `main.js`. */
+function unpackNextBuild(folder: string): string {
+  const main = unpackBuild(withFeature(currentBuild(), 'test_feature', 65_000), 'next', folder)
+  symlinkSync(join(dirname(builtMain()), 'web'), join(dirname(main), 'web'))
+  return main
+}
 
 test.runIf(hasChromium())(
   "COMPAT16: the office has the last release's features on old data, and names the hold on the newer ones",
   async () => {
-    const dataDir = temporaryFolder()
+    const folder = temporaryFolder()
+    const dataDir = join(folder, 'data')
+    const main = unpackNextBuild(join(folder, 'next'))
     unpackFiles(readPart('0.3.0', 'start-stopped'), dataDir)
-    const house = await startHouse({ dataDir, env: { ...refuseWebhooks, ...holdUpgrade() } })
+    const house = await startHouse({ dataDir, main, env: { ...refuseWebhooks, ...holdUpgrade() } })
     const browser = await openChromium()
     onTestFinished(async () => {
       await browser.close()
       await house.stop()
-      removeFolder(dataDir)
+      removeFolder(folder)
     })
     const http = houseHttp(house.url, house.operatorToken())
     const pageErrors: string[] = []

@@ -6,7 +6,7 @@ import type { Applied } from '../apply.ts'
 import type { EntryTuple } from '../commands.ts'
 import type { CommandOf, Reply } from '../core/domain.ts'
 import { featureNumbers } from '../core/feature-numbers.ts'
-import { floorFeatures, knownFeatures } from '../core/features.ts'
+import { knownFeatures } from '../core/features.ts'
 import { limits } from '../core/limits.ts'
 import { bySchedule } from '../engine/auctions/commands.ts'
 import type { SaleTerms } from '../engine/auctions/sales/commands.ts'
@@ -21,7 +21,9 @@ const serverId = 's1' as ServerId
 export class UnreachableRoom extends Room {
   constructor(within = limits, terms: Partial<SaleTerms> = { closesEveryMs: 5_000 }) {
     super({ closesAtMs: startMs + 10_000, ...terms }, within)
-    this.state.group.features = floorFeatures.filter((one) => one !== featureNumbers.unreachable)
+    this.state.group.features = knownFeatures.filter(
+      (one) => one <= featureNumbers.delivered_notices && one !== featureNumbers.unreachable,
+    )
     for (const number of numbers) this.lot(number, { durationMs: bySchedule })
     this.conduct()
   }

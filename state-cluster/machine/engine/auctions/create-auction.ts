@@ -50,7 +50,6 @@ export const createAuctionCommand = declareCommand('create_auction', 64, {
   /** The sender's role, if they add a lot to a sale that someone else created. The lot belongs to that seller. */
   staffRole: added(word({ operator: 1, seller: 2 })),
 }).as({
-  feature: ({ terms }) => terms.listedAs && 'own_sales',
   // An unknown format may come from a newer release.
   isComputable: ({ terms }) => formatOf(terms.format) !== undefined,
   request: createAuctionRequest,

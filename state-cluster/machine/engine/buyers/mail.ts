@@ -60,7 +60,6 @@ const queueMailCommand = declareCommand('queue_mail', 46, {
   about: optional(id()),
   isByOperator: added(mark),
 }).as({
-  feature: ({ isByOperator }) => isByOperator && 'recorded_messages',
   mayRepeat: true,
   run(context, { about, buyerId, isByOperator, kind, serverId }) {
     const { buyers, group } = context.state

@@ -93,7 +93,7 @@ const accountView = message('view of an account', {
   orders: list(ownOrder),
   /** The `after` value for the next page, which is an order id. Absent on the last page. */
   next: optional(count),
-  /** Whether the feature `client_sessions` is on in the market's group. */
+  /** Fallback for release 0.13.0, whose servers and clients ask whether the feature `client_sessions` is on. */
   hasClientSessions: added(flag),
 })
 export type AccountView = ValueOf<typeof accountView>

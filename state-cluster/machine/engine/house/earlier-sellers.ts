@@ -27,7 +27,6 @@ export const noteOwnSellerCommand = declareCommand('note_own_seller', 23, {
   operatorId: optional(id<SubjectId>()),
   isProviderStaff: optional(mark),
 }).as({
-  feature: 'own_sales',
   mayRepeat: true,
   run({ state: { changes, house } }, { isProviderStaff, operatorId }) {
     const known = house.earlierSellers ?? { trustedUntilMs: 0, operatorIds: [] }

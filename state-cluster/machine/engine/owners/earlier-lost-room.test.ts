@@ -1,7 +1,8 @@
 import { range } from 'es-toolkit'
 import { expect, it } from 'vitest'
 import type { ServerId } from '../../../../protocol/ids.ts'
-import { floorFeatures } from '../../core/features.ts'
+import { featureNumbers } from '../../core/feature-numbers.ts'
+import { knownFeatures } from '../../core/features.ts'
 import { limits } from '../../core/limits.ts'
 import { lot, Room, saleId } from '../../testing/room.ts'
 import { startMs } from '../../testing/sale.ts'
@@ -14,7 +15,7 @@ const numbers = ['1', '2', '3']
 class Gala extends Room {
   constructor(within = limits) {
     super({ closesAtMs: startMs + 10_000, closesEveryMs: 5_000 }, within)
-    this.state.group.features = floorFeatures
+    this.state.group.features = knownFeatures.filter((one) => one <= featureNumbers.delivered_notices)
     for (const number of numbers) this.lot(number, { durationMs: bySchedule })
   }
 

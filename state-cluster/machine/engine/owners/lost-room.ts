@@ -86,7 +86,7 @@ const closingRoom = message('closing room', {
   /** No longer set. The field keeps its place for the last release. */
   awaitsVisitor: added(mark),
   sellerId: added(id<SubjectId>()),
-  /** The group follows the return of a lost room by itself, so a server need not count the room again. */
+  /** Fallback for release 0.13.0, whose servers count a lost room again unless this is set. */
   followsReturn: added(mark),
 })
 export type ClosingRoom = ValueOf<typeof closingRoom>

@@ -138,7 +138,6 @@ const revokeLinksCommand = declareCommand('revoke_links', 213, {
   /** Revokes the links that work in these sales instead. They belong to `issuer`, for whom an operator no longer vouches. */
   ofSales: added(list(id<SaleId>())),
 }).as({
-  feature: ({ ofSales }) => ofSales && 'own_sales',
   run(context, { type: act, by, issuer, ofCheckIn, ofSales }) {
     if (ofCheckIn !== undefined) return revokeCheckInLinks(context, ofCheckIn)
     const { access } = context.state

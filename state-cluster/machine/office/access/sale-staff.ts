@@ -27,7 +27,6 @@ export const setSaleStaffCommand = declareCommand('set_sale_staff', 212, {
   jobs: jobList,
   ...resent,
 }).as({
-  feature: ({ jobs }) => (jobs.includes('cataloguer') ? 'named_acts' : undefined),
   // An old retry must not give back a job that was taken away since.
   request: runOnce(({ jobs, saleId, staffId }) => [saleId, staffId, jobList.encode(jobs)]),
   run(context, command) {

@@ -49,7 +49,6 @@ const beginCopyCommand = declareCommand('begin_copy', 672, {
   }),
   listedAs,
 }).as({
-  feature: (command) => command.listedAs && 'own_sales',
   mayRepeat: true,
   run(context, command) {
     const { books, limits, sales } = context.state

@@ -92,7 +92,6 @@ const receiveLotCommand = declareCommand('receive_lot', 675, {
   /** The lot's consignor in its old sale, whomever its field would name today. */
   consignorId: added(id<SubjectId>()),
 }).as({
-  feature: ({ consignorId }) => consignorId && 'kept_results',
   mayRepeat: true,
   run(context, command) {
     const { from, holdReason, moveId, saleId } = command

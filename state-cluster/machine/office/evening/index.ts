@@ -47,7 +47,6 @@ const announceSaleCommand = declareCommand('announce_sale', 608, {
   ...resent,
   isByOperator: added(mark),
 }).as({
-  feature: ({ isByOperator }) => isByOperator && 'recorded_messages',
   request: runOnce(({ byMail, forMs, saleId, text }) => [saleId, text, forMs, byMail]),
   run: (context, command) => changeEvening(context, command, (sale) => announce(sale, command, context)),
 })

@@ -40,7 +40,6 @@ export const noteMessagesCommand = declareCommand('note_messages', 518, {
   /** The notifier replaces a fate. The publisher does not, because its note may arrive after the notifier's. */
   replaces: flag,
 }).as({
-  feature: 'recorded_messages',
   mayRepeat: true,
   run({ state }, { notes, replaces }) {
     for (const { buyerId, message } of notes) {

@@ -114,7 +114,6 @@ const noteToldCommand = declareCommand('note_told', 870, {
   /** For push: the position of the notice's outbox entry. */
   toldBy: optional(count),
 }).as({
-  feature: ({ facts }) => facts?.hasEarlierLot && 'recorded_messages',
   mayRepeat: true,
   run({ atMs, state }, command) {
     const buyer = state.buyers.getPresent(command.buyerId)

@@ -60,7 +60,6 @@ export const editAuctionCommand = declareCommand('edit_auction', 224, {
   /** The sender acts for an independent seller, so only a harmless edit keeps the hidden bids. */
   isIndependent: added(mark),
 }).as({
-  feature: ({ isIndependent }) => isIndependent && 'own_sales',
   // An unknown format may come from a newer release.
   isComputable: ({ patch: { format } }) => format === undefined || formatOf(format) !== undefined,
   request: {

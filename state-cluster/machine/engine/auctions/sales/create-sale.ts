@@ -64,7 +64,6 @@ export const createSaleCommand = declareCommand('create_sale', 112, {
   isDraft: added(mark),
   listedAs,
 }).as({
-  feature: (command) => command.listedAs && 'own_sales',
   request: {
     content: ({ isDraft, saleId, terms }) => [saleId, saleTerms.encode(terms), ...(isDraft ? [true] : [])],
     isOwnRow: false,

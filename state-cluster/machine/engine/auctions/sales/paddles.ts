@@ -106,7 +106,6 @@ const admitBidderCommand = declareCommand('admit_bidder', 114, {
   /** The bidder's own limit stays as it is, and `limit` is not used. */
   keepsLimit: added(mark),
 }).as({
-  feature: ({ keepsLimit }) => keepsLimit && 'paused_webhooks',
   /** An old retry is never run again, because it could undo a later decision. */
   request: runOnce(({ bidderId, limit, number, saleId, status }) => [
     saleId,

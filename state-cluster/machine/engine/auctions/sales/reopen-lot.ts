@@ -45,7 +45,6 @@ export const reopenLotCommand = declareCommand('reopen_lot', 121, {
   /** The later work on the result that staff have seen, and want undone. */
   override: added(list(text(32), 32)),
 }).as({
-  feature: ({ override }) => override && 'kept_results',
   request: openLotRequest,
   run: reopenLot,
 })

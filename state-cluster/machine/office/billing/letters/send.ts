@@ -83,7 +83,6 @@ const sendLettersCommand = declareBookCommand(
   },
   { isByOperator: added(mark) },
 ).as({
-  feature: ({ isByOperator }) => isByOperator && 'recorded_messages',
   ignored: ['recipients', 'serverId', 'amounts', 'isByOperator'],
   run(context, command) {
     const { again, isByOperator, kind, serverId, subject: by } = command

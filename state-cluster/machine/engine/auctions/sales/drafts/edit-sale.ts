@@ -105,7 +105,6 @@ export const editSaleCommand = declareCommand('edit_sale', 192, {
   /** The sender acts for an independent seller, so only a harmless edit keeps the hidden bids. */
   isIndependent: added(mark),
 }).as({
-  feature: ({ isIndependent }) => isIndependent && 'own_sales',
   request: {
     content: ({ endsLostBids, move, patch, saleId, version }) => [
       saleId,
