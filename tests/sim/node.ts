@@ -9,12 +9,19 @@
  * (docs/internals/spec.md IDENT1 to IDENT3).
  */
 
+import { isEqual } from 'es-toolkit'
 import type { Random } from '../../lib/runtime/random.ts'
 import type { Address } from '../../lib/wire/stream.ts'
 import type { Timing } from '../../lib/wire/timing.ts'
 import type { GroupId } from '../../protocol/ids.ts'
 import type { LinkBackend } from '../../state-cluster/link/backend.ts'
-import { type Applied, knownFeatures, stateHash } from '../../state-cluster/machine/index.ts'
+import {
+  type Applied,
+  emptyState,
+  knownFeatures,
+  type State,
+  stateHash,
+} from '../../state-cluster/machine/index.ts'
 import type { HostTransport } from '../../state-cluster/node/host.ts'
 import { type NodeNote, type OpenNode, openNode } from '../../state-cluster/node/node.ts'
 import { snapshotLimits } from '../../state-cluster/peers/snapshot-limits.ts'
@@ -43,6 +50,8 @@ const codesOfDamage: Readonly<Record<Damage, string>> = {
   dataLost: 'data_lost',
   oldCopy: 'old_copy',
 }
+/** The settings of a deployment that its operator has not configured. */
+const firstSettings = emptyState().house.settings
 
 interface NodeParts {
   readonly id: number
@@ -188,12 +197,17 @@ export class SimNode {
       ...backend,
       admits: (groupId, command) => {
         const replica = this.replicas[groupId]
-        const isOff =
-          replica !== undefined && replica.applied.state.group.features.length < knownFeatures.length
+        const isOff = replica !== undefined && this.#awaitsSwitch(replica.applied.state)
         const isNew = command.type === 'create_auction' && command.terms.format !== 'english'
         return isOff && isNew && replica.status().ready ? false : backend.admits(groupId, command)
       },
     }
+  }
+
+  /** A build may have no feature above its floor, so an upgraded deployment also waits for its operator's first settings. */
+  #awaitsSwitch({ group, house }: State): boolean {
+    if (group.features.length < knownFeatures.length) return true
+    return this.#context.options.isUpgraded && isEqual(house.settings, firstSettings)
   }
 
   #folder(process: Process): DataFolder {
