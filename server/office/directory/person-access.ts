@@ -34,7 +34,7 @@ export function describeStaff(caller: Identity): StaffQuery {
 export function isOwnEntry(caller: Identity, { addedBy, isSellersEntry }: PersonView): boolean {
   if (!actsAs(caller, addedBy)) return false
 
-  const wasOperator = caller.standings?.known?.isOperator(subjectOf(caller)) === true
+  const wasOperator = caller.standings?.known?.isOperator(subjectOf(caller)) ?? false
   return !wasOperator || isSellersEntry === true || findStanding(caller) === 'house'
 }
 
