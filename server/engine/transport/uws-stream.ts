@@ -24,8 +24,8 @@ export interface ChunkedResponse {
 }
 
 /**
- * Bytes of a streamed response in one write. It must fit, with its headers, into the 16 KiB in which uWebSockets.js 20.51 collects
- * writes. Otherwise the library drops the bytes when the socket is full, but sends their chunk header.
+ * Bytes of a streamed response in one write. It must fit, with its headers, into the 16 KiB in which uWebSockets.js collects
+ * writes. Otherwise the library may drop the bytes when the socket is full, but send their chunk header.
  */
 const pieceBytesMax = 15 * 1024
 
