@@ -1,5 +1,5 @@
 /**
- * Regenerates state-cluster/migration/build-0.1.0.js from commit 7d344b9: `npx tsx scripts/release/extract-0.1.0.ts`.
+ * Regenerates state-cluster/migration/build-0.1.0.js from commit 7d344b9: `node scripts/release/extract-0.1.0.ts`.
  *
  * The log of a killed 0.1.0 process holds commands, and only the rules of that build give the results that it
  * acknowledged. The migration therefore runs that build's own state machine instead of an imitation.
@@ -33,7 +33,7 @@ try {
     logLevel: 'warn',
     build: {
       ssr: 'entry.ts',
-      target: 'node20.19',
+      target: 'node26',
       write: false,
       rolldownOptions: { external: ['msgpackr'], output: { comments: false } },
     },

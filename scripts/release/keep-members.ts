@@ -1,7 +1,7 @@
 /**
  * Records the fixtures that tests/support/kept-members.ts describes, with the build of a release from 0.7.0 on.
  *
- *   npx tsx scripts/release/keep-members.ts 0.7.0
+ *   node scripts/release/keep-members.ts 0.7.0
  */
 import { join } from 'node:path'
 import { createLot, placeBid, registerBidder } from '../../tests/support/backups.ts'
@@ -19,7 +19,7 @@ import { keptReleases, packFolder, unpackRelease, writePart } from '../../tests/
 
 const release = keptReleases().find(({ version }) => version === process.argv[2])
 if (release === undefined) {
-  process.stderr.write('Usage: tsx scripts/release/keep-members.ts VERSION\n')
+  process.stderr.write('Usage: node scripts/release/keep-members.ts VERSION\n')
   process.exit(2)
 }
 

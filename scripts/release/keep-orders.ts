@@ -1,7 +1,7 @@
 /**
  * Records the fixtures that tests/support/kept-orders.ts describes, with the build of a release from 0.9.0 on.
  *
- *   npx tsx scripts/release/keep-orders.ts 0.9.0
+ *   node scripts/release/keep-orders.ts 0.9.0
  */
 import { chmodSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -25,7 +25,7 @@ import type { Json } from '../../tests/support/stripe/account.ts'
 
 const release = keptReleases().find(({ version }) => version === process.argv[2])
 if (release === undefined) {
-  process.stderr.write('Usage: tsx scripts/release/keep-orders.ts VERSION\n')
+  process.stderr.write('Usage: node scripts/release/keep-orders.ts VERSION\n')
   process.exit(2)
 }
 

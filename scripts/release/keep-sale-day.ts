@@ -1,7 +1,7 @@
 /**
  * Records the fixtures that tests/support/kept-sale-day.ts describes, with the build of a kept release from 0.4.0 on.
  *
- *   npx tsx scripts/release/keep-sale-day.ts 0.4.0
+ *   node scripts/release/keep-sale-day.ts 0.4.0
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -35,7 +35,7 @@ import { LocalTwilio } from '../../tests/support/twilio.ts'
 
 const release = keptReleases().find(({ version }) => version === process.argv[2])
 if (release === undefined) {
-  process.stderr.write('Usage: tsx scripts/release/keep-sale-day.ts VERSION\n')
+  process.stderr.write('Usage: node scripts/release/keep-sale-day.ts VERSION\n')
   process.exit(2)
 }
 const folder = temporaryFolder()

@@ -1,7 +1,7 @@
 /**
  * Records the fixtures that tests/support/kept-setups.ts describes, with the build of a kept release from 0.12.0 on.
  *
- *   npx tsx scripts/release/keep-setups.ts 0.12.0
+ *   node scripts/release/keep-setups.ts 0.12.0
  */
 import { once } from 'node:events'
 import { join } from 'node:path'
@@ -21,7 +21,7 @@ import type { Json } from '../../tests/support/stripe/account.ts'
 
 const release = keptReleases().find(({ version }) => version === process.argv[2])
 if (release === undefined) {
-  process.stderr.write('Usage: tsx scripts/release/keep-setups.ts VERSION\n')
+  process.stderr.write('Usage: node scripts/release/keep-setups.ts VERSION\n')
   process.exit(2)
 }
 

@@ -1,8 +1,8 @@
 /**
  * Records the fixtures that tests/support/kept-start.ts describes, by running `martillo start` of an earlier version.
  *
- *   npx tsx scripts/release/keep-start.ts 0.3.0                       with the build of a kept release
- *   npx tsx scripts/release/keep-start.ts 0.1.0 FOLDER/dist/main.js   with any other build
+ *   node scripts/release/keep-start.ts 0.3.0                       with the build of a kept release
+ *   node scripts/release/keep-start.ts 0.1.0 FOLDER/dist/main.js   with any other build
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -44,7 +44,7 @@ import {
 const [version = '', givenMain] = process.argv.slice(2)
 const release = keptReleases().find((kept) => kept.version === version)
 if (givenMain === undefined && release === undefined) {
-  process.stderr.write('Usage: tsx scripts/release/keep-start.ts VERSION [MAIN_JS]\n')
+  process.stderr.write('Usage: node scripts/release/keep-start.ts VERSION [MAIN_JS]\n')
   process.exit(2)
 }
 const folder = temporaryFolder()

@@ -1,7 +1,7 @@
 /**
  * Records the fixtures that tests/support/kept-trade.ts describes, with the build of a kept release from 0.13.0 on.
  *
- *   npx tsx scripts/release/keep-trade.ts 0.13.0
+ *   node scripts/release/keep-trade.ts 0.13.0
  */
 import { join } from 'node:path'
 import { moneyEventKinds } from '../../protocol/office/billing/marketplace.ts'
@@ -20,7 +20,7 @@ import type { Json } from '../../tests/support/stripe/account.ts'
 
 const release = keptReleases().find(({ version }) => version === process.argv[2])
 if (release === undefined) {
-  process.stderr.write('Usage: tsx scripts/release/keep-trade.ts VERSION\n')
+  process.stderr.write('Usage: node scripts/release/keep-trade.ts VERSION\n')
   process.exit(2)
 }
 

@@ -1,7 +1,7 @@
 /**
  * Records the fixtures that tests/support/kept-waits.ts describes, with the build of a kept release from 0.11.0 on.
  *
- *   npx tsx scripts/release/keep-waits.ts 0.11.0
+ *   node scripts/release/keep-waits.ts 0.11.0
  */
 import { once } from 'node:events'
 import { join } from 'node:path'
@@ -25,7 +25,7 @@ import { FakeStripe } from '../../tests/support/stripe/fake-stripe.ts'
 
 const release = keptReleases().find(({ version }) => version === process.argv[2])
 if (release === undefined) {
-  process.stderr.write('Usage: tsx scripts/release/keep-waits.ts VERSION\n')
+  process.stderr.write('Usage: node scripts/release/keep-waits.ts VERSION\n')
   process.exit(2)
 }
 

@@ -114,10 +114,10 @@ async function keep(version: string): Promise<number> {
     'scripts/release/keep-setups.ts',
     'scripts/release/keep-trade.ts',
   ]) {
-    const args = ['--import', 'tsx', script, version]
+    const args = [script, version]
     if (spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit' }).status !== 0) return 1
   }
-  const recordSchemas = ['--import', 'tsx', 'scripts/release/schemas-check.ts', '--release']
+  const recordSchemas = ['scripts/release/schemas-check.ts', '--release']
   if (isRelease && spawnSync(process.execPath, recordSchemas, { cwd: root, stdio: 'inherit' }).status !== 0)
     return 1
   // A release replaces the fixtures of its prereleases.
