@@ -13,10 +13,7 @@ const tools = {
   'client:package': ['node scripts/build/client-package.ts', 'pack the JavaScript client as martillo-client'],
   docs: ['vitepress build docs', 'build the documentation site'],
   'docs:pictures': ['node scripts/web/docs-pictures.ts', 'retake the screenshots in docs/pictures'],
-  documents: [
-    'node scripts/documents/documents.ts',
-    'regenerate the API schemas, and the settings and metrics pages',
-  ],
+  documents: ['node scripts/documents/documents.ts', 'regenerate the typed calls and the reference pages'],
   download: ['node scripts/download/download.ts', 'build the download that includes Node'],
   'exchange:fuzz': [
     'node scripts/exchange/exchange-fuzz.ts',

@@ -18,9 +18,10 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs'
-import { extname, join } from 'node:path'
+import { dirname, extname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { brotliCompressSync, gzipSync } from 'node:zlib'
+import { generateApiDocuments } from '../documents/api-documents.ts'
 import { buildClient } from './build-client.mjs'
 import { formatLicences, formatSbom } from './shipped-packages.mjs'
 import { uwsCopy, writeUwsCopy } from './uws-copy.ts'
@@ -65,6 +66,13 @@ function compress(folder) {
     writeFileSync(join(folder, `${name}.br`), brotliCompressSync(readFileSync(join(folder, name))))
 }
 
+function writeApiDocuments(folder) {
+  for (const [path, text] of generateApiDocuments()) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true })
+    writeFileSync(join(folder, path), text)
+  }
+}
+
 const fontPackage = join(root, 'node_modules/dejavu-fonts-ttf')
 
 /** Copies the fonts that lib/pdf/fonts.ts opens. The rest of their package is 10 MB that nothing reads. */
@@ -101,6 +109,7 @@ copyFonts(join(staging, 'fonts'))
 if (writeUwsCopy(join(root, 'node_modules'), staging)) bundled.push(describeUwsCopy())
 writeFileSync(join(staging, 'LICENSE-packages.md'), formatLicences(bundled))
 writeFileSync(join(staging, 'sbom.cdx.json'), formatSbom(bundled, readJson(join(root, 'package-lock.json'))))
+writeApiDocuments(web)
 compress(web)
 chmodSync(join(staging, 'main.js'), 0o755)
 // A temporary folder is private to its owner, but other users must be able to run an installed build.

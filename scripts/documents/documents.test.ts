@@ -6,10 +6,13 @@ import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { Validator } from '@seriousme/openapi-schema-validator'
 import { describe, expect, test } from 'vitest'
-import { files, textAt } from './files.ts'
+import { generateApiDocuments } from './api-documents.ts'
+import { files } from './files.ts'
 import { referencePages } from './reference-pages.ts'
 
-const textOf = (path: string): string => textAt(`clients/web/public${path}`)
+const textAt = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8')
+const published = generateApiDocuments()
+const textOf = (path: string): string => published.get(path) ?? ''
 
 describe('the published documents', () => {
   test('HTTP30 are those that `npm run tool -- documents` makes of the code', async () => {
@@ -17,6 +20,10 @@ describe('the published documents', () => {
       const isSame = textAt(path) === text
       expect(isSame, `${path} differs from the code: npm run tool -- documents`).toBe(true)
     }
+  })
+
+  test.each(['/openapi.json', '/asyncapi.json'])('HTTP30 the version of %s is a date', (path) => {
+    expect(JSON.parse(textOf(path)).info.version).toMatch(/^\d{4}-\d\d-\d\d$/)
   })
 
   test('HTTP31 openapi.json is OpenAPI 3.1', async () => {
@@ -34,7 +41,7 @@ describe('the published documents', () => {
   })
 
   test('HTTP31 have every code of docs/reference/codes.md', () => {
-    const page = readFileSync(new URL('../../docs/reference/codes.md', import.meta.url), 'utf8')
+    const page = textAt('docs/reference/codes.md')
     const documents = textOf('/openapi.json') + textOf('/asyncapi.json')
     const codes = [...page.matchAll(/^\| `?([A-Za-z0-9_]+)`? \|/gm)].map(([, code]) => code as string)
     const missing = codes.filter((code) => code !== 'code' && !new RegExp(`\\b${code}\\b`).test(documents))

@@ -1,5 +1,5 @@
 /**
- * `npm run tool -- documents`: generates the API documents, schemas and codes, and the reference pages for settings, commands, metrics, limits, codes and routes.
+ * `npm run tool -- documents`: generates the clients' calls and codes, the API documents' versions, and the reference pages for settings, commands, metrics, limits, codes and routes.
  *
  * `npm run tool -- documents --strict FILE` writes an OpenAPI document that refuses fields which it does not know, for the contract test.
  * Invariant: what it writes depends on the code and the day alone. Source: docs/operating/compatibility.md, "What we promise".

@@ -17,18 +17,25 @@ function copyContext(): void {
   const lines = readFileSync(join(root, '.dockerignore'), 'utf8')
     .split('\n')
     .filter((line) => line !== '' && !line.startsWith('#'))
-  const taken = lines.flatMap((line) => (line.startsWith('!') ? [line.slice(1)] : []))
-  const left = lines.flatMap((line) => (line.startsWith('**/') ? [line.slice(3)] : []))
-  expect(taken.length + left.length + 1, 'patterns that this test knows').toBe(lines.length)
-  const isLeft = (path: string): boolean =>
-    path
-      .split(sep)
-      .some((name) => left.some((one) => name === one || (one[0] === '*' && name.endsWith(one.slice(1)))))
-  for (const path of taken)
-    cpSync(join(root, path), join(folder, path), {
+  expect(
+    lines.filter((line) => !/^(!|\*\*\/)/.test(line)),
+    'patterns that this test does not know',
+  ).toEqual(['*'])
+
+  for (const [at, line] of lines.entries()) {
+    if (!line.startsWith('!')) continue
+
+    // The last pattern that matches a file decides.
+    const left = lines.slice(at).flatMap((later) => (later.startsWith('**/') ? [later.slice(3)] : []))
+    const isLeft = (path: string): boolean =>
+      path
+        .split(sep)
+        .some((name) => left.some((one) => name === one || (one[0] === '*' && name.endsWith(one.slice(1)))))
+    cpSync(join(root, line.slice(1)), join(folder, line.slice(1)), {
       recursive: true,
       filter: (source) => !isLeft(relative(root, source)),
     })
+  }
 }
 
 test('an image is built from the same sources as this build', () => {

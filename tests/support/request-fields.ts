@@ -1,5 +1,5 @@
 /** Lists what each operation reads from a request. Releases from 0.7.0 on keep their list as the part `request-fields`. */
-import { readFileSync } from 'node:fs'
+import { openApi } from '../../scripts/documents/openapi.ts'
 
 interface Schema {
   readonly $ref?: string
@@ -20,11 +20,9 @@ interface OpenApi {
   readonly components: { readonly schemas: Readonly<Record<string, Schema>> }
 }
 
-const currentDocument = new URL('../../clients/web/public/openapi.json', import.meta.url)
-
 /** By route, such as `POST /sales/{id}/close`: the dotted paths of its body's fields, and its queries with a `?` before each. */
-export function listRequestFields(file: string | URL = currentDocument): Record<string, string[]> {
-  const { components, paths }: OpenApi = JSON.parse(readFileSync(file, 'utf8'))
+export function listRequestFields(): Record<string, string[]> {
+  const { components, paths } = openApi() as unknown as OpenApi
 
   function listFields(schema: Schema | undefined, parents: readonly Schema[]): string[] {
     if (schema === undefined || parents.includes(schema)) return []
