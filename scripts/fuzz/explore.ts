@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { Command, InvalidArgumentError, Option } from 'commander'
+import { Command, Option } from 'commander'
 import { sortBy, uniq, uniqBy } from 'es-toolkit'
 import { type Outcome, replay, runWalk } from '../../tests/explore/explore.ts'
 import { type OrderMode, orderModes } from '../../tests/explore/order-providers.ts'
@@ -15,18 +15,10 @@ import type { Report } from '../../tests/explore/stories/story.ts'
 import { Tally } from '../../tests/explore/tally.ts'
 import { episodeKinds, type Plan } from '../../tests/explore/walk.ts'
 import { builtMain, temporaryFolder } from '../../tests/support/processes.ts'
+import { decimal, integer, startTimer } from './explore-options.ts'
 
 const printedStepsMax = 40
 const weekMs = 7 * 86_400_000
-
-const parseAs =
-  (shape: RegExp, kind: string) =>
-  (text: string): number => {
-    if (!shape.test(text)) throw new InvalidArgumentError(`It must be ${kind}.`)
-    return Number(text)
-  }
-const integer = parseAs(/^\d{1,9}$/, 'a whole number of up to nine digits')
-const decimal = parseAs(/^\d+(\.\d+)?$/, 'a number, such as 20 or 0.5')
 
 const program = new Command('npm run explore --')
   .description('Mixes operations at random, and exits with 1 if a law is broken or the server fails.')
@@ -81,11 +73,6 @@ const options = program.opts<
 const build = { main: options.main, hasOtherServer: options.otherServer }
 
 const coverage = new Coverage()
-
-function startTimer(minutes: number): () => boolean {
-  const endMs = performance.now() + minutes * 60_000
-  return () => performance.now() >= endMs
-}
 
 interface Saved {
   readonly steps?: readonly Step[]

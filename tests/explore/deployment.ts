@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { buffer, text } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
 import { setTimeout } from 'node:timers/promises'
-import { attempt, isEqual, sumBy } from 'es-toolkit'
+import { attempt, isEqual } from 'es-toolkit'
 import { Authority, issuer } from '../support/authority.ts'
 import { type MailServer, startMailServer } from '../support/mail-server.ts'
 import { builtMain, collect, localEnv, root, spawnMartillo, temporaryFolder } from '../support/processes.ts'
@@ -181,11 +181,6 @@ export class Deployment {
     return this.#main.startsWith(join(root, 'dist'))
   }
 
-  /** Another build may be a release that refuses the settings. */
-  get sendsTexts(): boolean {
-    return this.isOfCheckout
-  }
-
   get url(): string {
     return String(this.#station.facts['url'])
   }
@@ -249,13 +244,7 @@ export class Deployment {
 
   async #isDrained(): Promise<boolean> {
     const { cluster } = (await this.read('/house/servers')).body
-    if (cluster !== undefined) return cluster.queue.outbox === 0
-    // Release 0.5.0 does not show its outbox. Its publisher gets time to start, and must then have settled all that it took.
-    await setTimeout(60)
-    const counts = [
-      ...(await this.read('/metrics')).body.matchAll(/^martillo_notifications_(sent|settled)\S+ (\d+)/gm),
-    ]
-    return sumBy(counts, ([, kind, count]) => (kind === 'sent' ? Number(count) : -count)) === 0
+    return cluster.queue.outbox === 0
   }
 
   /** Runs `work` while the state machine fails at its event number `at`. It needs `Build.isInstrumented`. */
@@ -358,14 +347,12 @@ export class Deployment {
     return createServerStation(this.#main, dataDir, {
       ...baseSettings,
       ...mail.env,
-      ...(this.sendsTexts && {
-        ...twilio.env,
-        ...push.env,
-        MARTILLO_TEXTS_COUNTRIES: 'US,ES',
-        MARTILLO_TEXTS_PER_DAY: '1000000',
-        MARTILLO_TEXTS_PER_NUMBER: '500',
-        MARTILLO_TEXTS_PER_SECOND: '1000',
-      }),
+      ...twilio.env,
+      ...push.env,
+      MARTILLO_TEXTS_COUNTRIES: 'US,ES',
+      MARTILLO_TEXTS_PER_DAY: '1000000',
+      MARTILLO_TEXTS_PER_NUMBER: '500',
+      MARTILLO_TEXTS_PER_SECOND: '1000',
       ...(this.#isInstrumented && {
         NODE_OPTIONS: `--import ${new URL('instrument.mjs', import.meta.url)}`,
         EXPLORE_FAULT_FILE: this.#faultFile,

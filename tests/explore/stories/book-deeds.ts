@@ -57,6 +57,17 @@ export const bookPlays = {
     }
   },
 
+  /** The other person has a written bid at the asking price on each lot that waits for the auctioneer. */
+  async leaveWrittenBids(stage, move, view) {
+    const paddle = findPaddle(stage, view, move.other)?.paddle
+    for (const { askingBid: amount, id, multiplier } of paddle === undefined ? [] : listUncalled(stage, view))
+      await stage.act('olga', 'enterWrittenBid', `/auctions/${id}/written-bid`, {
+        paddle,
+        amount,
+        multiplier,
+      })
+  },
+
   async withdrawFromBook(stage, move, view) {
     const lots = listUncalled(stage, view)
     if (lots.length === 0) return

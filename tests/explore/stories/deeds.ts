@@ -18,7 +18,7 @@ const mailedCode = /^\d{6,8}$/m
 /** An address that is closed gets advice instead of a code. */
 const answerToCodeRequest = /^\d{6,8}$|not confirmed for signing in|no está confirmada para iniciar/m
 
-export const plays: Readonly<Record<Deed, Play>> = {
+const plays: Readonly<Record<Deed, Play>> = {
   ...biddingPlays,
   ...bookPlays,
   ...consignorPlays,
@@ -80,3 +80,7 @@ export const plays: Readonly<Record<Deed, Play>> = {
       cast.keys.push({ kind: 'device', secret: signedIn.token, holder: guest, subject: signedIn.id })
   },
 }
+
+/** Plays a deed or a single operation. */
+export const playMove: Play = (stage, move, view) =>
+  Object.hasOwn(plays, move.name) ? plays[move.name as Deed](stage, move, view) : stage.operate(move, view)

@@ -93,10 +93,12 @@ export const deeds = {
 } as const
 
 /**
- * The last four are never drawn as moves. An opened invitation signs its reader in, so `openMailedLinks` only ends a story.
+ * The last five are never drawn as moves. An opened invitation signs its reader in, so `openMailedLinks` only ends a story.
  * Only a written story uses `reopenUntilTimer`. A story's set-up decides when `upgrade` and `leaveStaff` happen.
+ * `leaveWrittenBids` begins a story that compares two builds.
  */
-export type Deed = keyof typeof deeds | 'openMailedLinks' | 'reopenUntilTimer' | 'upgrade' | 'leaveStaff'
+export type Deed =
+  keyof typeof deeds | 'openMailedLinks' | 'reopenUntilTimer' | 'upgrade' | 'leaveStaff' | 'leaveWrittenBids'
 
 export interface Fault {
   readonly kind: 'exception' | 'kill' | 'backup'

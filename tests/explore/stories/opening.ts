@@ -4,7 +4,7 @@ import { pick, range, without } from 'es-toolkit'
 import { type Json, receiverUrl } from '../steps.ts'
 import { type Cast, type Guest, guests, type Name, plantedReserve } from './cast.ts'
 import type { Move } from './moves.ts'
-import type { SetUp } from './set-ups.ts'
+import { type SetUp, usualSetUp } from './set-ups.ts'
 import type { Stage } from './stage.ts'
 
 /** Who has a paddle in each sale. `spring` is a live sale, and `market` belongs to the independent seller. */
@@ -34,6 +34,13 @@ export interface Scenery {
   readonly showsAdvanceBids: boolean
   readonly setUp: SetUp
 }
+
+/** Returns the scenery in which these moves were drawn or written. */
+export const findScenery = (moves: readonly Move[], sales: readonly string[]): Scenery => ({
+  sales,
+  showsAdvanceBids: moves.some(({ showsAdvanceBids }) => showsAdvanceBids),
+  setUp: { ...usualSetUp, ...moves.find(({ setUp }) => setUp)?.setUp },
+})
 
 type Send = (as: Name | undefined, path: string, body: Json | undefined, method?: string) => Promise<Json>
 

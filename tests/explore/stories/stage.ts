@@ -35,6 +35,9 @@ export interface Refusal extends Omit<Act, 'response'> {
   readonly code: string
 }
 
+export const formatAct = ({ actor, body, name, path }: Omit<Act, 'response'>): string =>
+  `${actor ?? 'somebody'}: ${name} ${path} ${JSON.stringify(body)}`.slice(0, 300)
+
 /** Plays a move that is not a single operation. */
 export type Play = (stage: Stage, move: Move, view: View) => Promise<void>
 

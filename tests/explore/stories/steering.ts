@@ -17,6 +17,9 @@ import { guestsBySale } from './opening.ts'
 import { isMistyped } from './texting.ts'
 import type { View } from './view.ts'
 
+/** The moves of a story that change money, people or access, after its beginning. */
+export const storyLength = 14
+
 const findFeature = (name: string): string => featureByMove.get(name) ?? ''
 const movesByFeature = groupBy([...featureByMove.keys()], findFeature)
 const features = Object.keys(movesByFeature).sort()

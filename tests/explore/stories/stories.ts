@@ -1,6 +1,5 @@
 /** Runs stories on one server, and shortens those that break a law. */
 
-import { chunk } from 'es-toolkit'
 import { builtMain } from '../../support/processes.ts'
 import { type Build, Deployment } from '../deployment.ts'
 import { formatLaw, lawNumbers } from '../laws/observer.ts'
@@ -8,19 +7,11 @@ import { Browser } from '../pages/browser.ts'
 import { Audience } from './audience.ts'
 import type { BugStory } from './bug-stories.ts'
 import type { Fault, Move } from './moves.ts'
-import { allSales, listNeededSales, type Scenery } from './opening.ts'
-import { drawSetUp, type UpgradeChoice, usualSetUp } from './set-ups.ts'
-import { Coverage, findTheme, Steering, type Theme } from './steering.ts'
+import { allSales, findScenery, listNeededSales, type Scenery } from './opening.ts'
+import { drawSetUp, type UpgradeChoice } from './set-ups.ts'
+import { shortenStory } from './shorten-story.ts'
+import { Coverage, findTheme, Steering, storyLength, type Theme } from './steering.ts'
 import { type Report, Story } from './story.ts'
-
-/** The moves of a story that change money, people or access, after its beginning. */
-const storyLength = 14
-
-const findScenery = (moves: readonly Move[], sales: readonly string[]): Scenery => ({
-  sales,
-  showsAdvanceBids: moves.some(({ showsAdvanceBids }) => showsAdvanceBids),
-  setUp: { ...usualSetUp, ...moves.find(({ setUp }) => setUp)?.setUp },
-})
 
 export interface Improvisation {
   /**
@@ -184,20 +175,10 @@ export class Theatre {
   }
 
   /** Drops moves for as long as the same rule is broken. */
-  async shorten(report: Report, isTimeUp: () => boolean): Promise<Report> {
-    let best = report
-    const tryWithout = async (isDropped: (move: Move) => boolean): Promise<void> => {
-      const moves = best.moves.filter((move) => move === best.moves.at(-1) || !isDropped(move))
-      if (moves.length === best.moves.length || isTimeUp()) return
-      const found = await this.replay(moves)
-      best = found.find(({ law, rule }) => law === report.law && rule === report.rule) ?? best
-    }
-    const last = report.moves.at(-1)
-    await tryWithout(({ sale }) => sale !== last?.sale)
-    for (let size = Math.ceil(best.moves.length / 3); size > 0; size = Math.floor(size / 2))
-      for (const dropped of chunk(best.moves.toReversed(), size))
-        await tryWithout((move) => dropped.includes(move))
-    return best
+  shorten(report: Report, isTimeUp: () => boolean): Promise<Report> {
+    const reproduce = async (moves: readonly Move[]): Promise<Report | undefined> =>
+      (await this.replay(moves)).find(({ law, rule }) => law === report.law && rule === report.rule)
+    return shortenStory(report, reproduce, isTimeUp)
   }
 }
 

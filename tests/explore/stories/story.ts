@@ -14,11 +14,11 @@ import type { Browser } from '../pages/browser.ts'
 import type { RuleCounts } from '../rule-counts.ts'
 import { Finding, type Json } from '../steps.ts'
 import { Cast } from './cast.ts'
-import { plays } from './deeds.ts'
-import { type Deed, type Fault, featureByMove, type Move, type PageMove } from './moves.ts'
+import { playMove } from './deeds.ts'
+import { type Fault, featureByMove, type Move, type PageMove } from './moves.ts'
 import { type Scenery, setScene } from './opening.ts'
 import { formatSetUp } from './set-ups.ts'
-import { type Act, type Refusal, Stage } from './stage.ts'
+import { type Act, formatAct, type Refusal, Stage } from './stage.ts'
 import { agreeToTexts } from './texting.ts'
 import { isPractice, View } from './view.ts'
 
@@ -38,9 +38,6 @@ export interface Played {
   readonly struck: Fault['kind'] | undefined
   readonly acts: readonly Act[]
 }
-
-const formatAct = ({ actor, body, name, path }: Omit<Act, 'response'>): string =>
-  `${actor ?? 'somebody'}: ${name} ${path} ${JSON.stringify(body)}`.slice(0, 300)
 
 const staysInSale = ({ body, name, path }: Act): boolean =>
   /^(\(|\/(sales|auctions|invoices|purchases)\/)/.test(path) && !body.to && name !== 'setStandingExemption'
@@ -313,10 +310,7 @@ export class Story {
   async #perform(move: Move): Promise<Fault['kind'] | undefined> {
     const stage = this.#stage
     const { deployment } = stage
-    const play = (played = move): Promise<void> =>
-      Object.hasOwn(plays, move.name)
-        ? plays[move.name as Deed](stage, played, this.#view)
-        : stage.operate(played, this.#view)
+    const play = (played = move): Promise<void> => playMove(stage, played, this.#view)
     const { fault } = move
     stage.beginMove(move)
     // Only its response tells the observer which paddles a merge has joined.
