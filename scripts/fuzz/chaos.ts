@@ -26,7 +26,7 @@ Options:
   --bus NAME    for after-sale: amqp, pulsar or direct; default: amqp if RabbitMQ is installed, and direct for after-sale-desk
   --events N    how long their history is; lag at full size: --auctions 100000 --events 10000000
   --past DIR    where what they need of that is kept, for the next run: 10 million events take minutes to make
-  --release V   for last-second: runs a kept release, such as 0.6.0, instead of the build
+  --release V   for last-second: runs a kept release, such as 0.13.0, instead of the build
   --failure F   for last-second: only this kind of failure (repeatable): ${failureKinds.join(', ')}
   --seed S      of all chance; default: drawn and printed
   --json        one line of JSON a drill: counts, what clients saw in ms, limits that were missed, findings

@@ -7,7 +7,7 @@ import { Comparison, formatDifference } from '../../tests/explore/compare/compar
 import type { Difference } from '../../tests/explore/compare/duet.ts'
 import { type Theme, themeNames } from '../../tests/explore/stories/steering.ts'
 import { builtMain } from '../../tests/support/processes.ts'
-import { hasPart, keptReleases, lastRelease, unpackRelease } from '../../tests/support/releases.ts'
+import { keptBuilds, lastRelease, unpackRelease } from '../../tests/support/releases.ts'
 import { decimal, integer, startTimer } from './explore-options.ts'
 
 /** The stories of a round share their servers, which get slower as they fill. */
@@ -32,7 +32,7 @@ const options = program.opts<{
 }>()
 
 function findMain(build: string, folder: string): string {
-  const release = keptReleases().find(({ version }) => version === build && hasPart(version, 'build'))
+  const release = keptBuilds().find(({ version }) => version === build)
   if (release !== undefined) return unpackRelease(release, folder)
   if (!existsSync(build))
     program.error(`error: ${build} is neither a stored build nor a file`, { exitCode: 2 })

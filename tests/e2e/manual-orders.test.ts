@@ -10,6 +10,7 @@ import { issueInvoices, listAllInvoices, markOrder } from '../../clients/core/bi
 import type { SubjectId } from '../../protocol/ids.ts'
 import { hasPostgres } from '../../services/after-sale/testing/postgres.ts'
 import { houseHttp } from '../support/bidder.ts'
+import { unpackScene } from '../support/kept-scenes.ts'
 import {
   call,
   type House,
@@ -19,7 +20,6 @@ import {
   succeeded,
   temporaryFolder,
 } from '../support/processes.ts'
-import { keptReleases, unpackRelease } from '../support/releases.ts'
 import { vouchFor } from '../support/vouch.ts'
 
 const patience = { timeout: 60_000 }
@@ -32,7 +32,7 @@ function newFolder(): string {
   return folder
 }
 
-async function start(dataDir: string, more: { env?: NodeJS.ProcessEnv; main?: string } = {}): Promise<House> {
+async function start(dataDir: string, more: { env?: NodeJS.ProcessEnv } = {}): Promise<House> {
   const house = await startHouse({ dataDir, args: ['--after-sale'], ...more })
   onTestFinished(async () => void (await house.stop()))
   return house
@@ -193,20 +193,14 @@ test.skipIf(!hasPostgres)(
 test.skipIf(!hasPostgres)(
   'AFTER31 a data folder of 0.3.0 stops simulating, and its simulated order can be undone',
   async () => {
-    const release = keptReleases().find(({ version }) => version === '0.3.0')
-    const dataDir = newFolder()
-    let house = await start(dataDir, {
-      main: unpackRelease(release as NonNullable<typeof release>, newFolder()),
-    })
+    // That release has simulated the payment and the delivery of one order.
+    const { dataDir, env, facts } = unpackScene('0.3.0', 'simulated-order', newFolder())
+    const { orderId: old, token } = facts
+    const house = await start(dataDir, { env })
     const read = (id: string) => houseHttp(house.url, house.operatorToken()).saleOrder(id)
-    const { token } = await houseHttp(house.url).registerBuyer({ name: 'Ada', interests: [] })
-    const old = await sell(house, token)
-    await expect.poll(() => read(old), patience).toMatchObject({ state: 'delivered' })
-    await house.stop()
 
     const providers = { payment: 'simulated', packing: 'simulated', delivery: 'simulated' }
     const simulated = { state: 'delivered', simulated: true, providers }
-    house = await start(dataDir)
     expect(await read(await sell(house, token))).toMatchObject({ state: 'created', waitsForStaff: true })
     expect(await read(old)).toMatchObject(simulated)
 

@@ -6,10 +6,10 @@ import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'no
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { placeBid, readMetric, registerBidder } from '../support/backups.ts'
+import { unpackScene } from '../support/kept-scenes.ts'
 import { type MailServer, startMailServer } from '../support/mail-server.ts'
 import { type Machine, Members, untilSafe } from '../support/members.ts'
-import { beside, call, freePort, martillo, startHouse, succeeded, until } from '../support/processes.ts'
-import { keptReleases, type Release, unpackRelease } from '../support/releases.ts'
+import { beside, call, freePort, martillo, succeeded, until } from '../support/processes.ts'
 
 const members = new Members({ MARTILLO_GROUP_COUNT: '2' })
 let first: Machine
@@ -20,6 +20,7 @@ let mail: MailServer
 let operator: string
 let bidders: readonly string[]
 let auctionId: string
+let soldLotId: string
 let bidCount = 0
 const receiptFile = join(members.folder, 'bid.tlog-proof')
 
@@ -54,22 +55,11 @@ async function verifyReceipt(machine: Machine): Promise<number | null> {
 beforeAll(async () => {
   mail = await startMailServer()
   first = await members.create()
-  const release = keptReleases().find(({ version }) => version === '0.6.0') as Release
-  const main = unpackRelease(release, join(members.folder, 'release'))
-  const old = await startHouse({ dataDir: first.dataDir, main, env: { MARTILLO_GROUP_COUNT: '2' } })
-  try {
-    operator = old.operatorToken()
-    bidders = [await registerBidder(old.url), await registerBidder(old.url)]
-    auctionId = await createLot(old.url, 3_600_000)
-    await bid(old)
-    const { seq } = (await call(old.url, 'GET', `/auctions/${auctionId}`)).body
-    writeFileSync(
-      receiptFile,
-      await (await fetch(`${old.url}/auctions/${auctionId}/receipt?seq=${seq}`)).text(),
-    )
-  } finally {
-    await old.stop()
-  }
+  // That release has sold a lot with two groups, and given its bidder a receipt.
+  const { dataDir, facts } = unpackScene('0.6.0', 'single-server', join(members.folder, 'scene'))
+  cpSync(dataDir, first.dataDir, { recursive: true })
+  writeFileSync(receiptFile, facts.receipt)
+  soldLotId = facts.auctionId
 })
 
 afterAll(async () => {
@@ -82,6 +72,11 @@ test('MEMBERS2: a server of a release without members grows to three while biddi
   expect(readdirSync(join(first.dataDir, 'before-upgrade'))).toContainEqual(
     expect.stringContaining('-features.'),
   )
+  expect(await readLot(first, soldLotId)).toMatchObject({ status: 'sold', bidCount: 1 })
+  operator = readFile(first, 'operator.token').trim()
+  bidders = [await registerBidder(first.url), await registerBidder(first.url)]
+  auctionId = await createLot(first.url, 3_600_000)
+
   let isGrowing = true
   const bidding = beside(
     until('the cluster has grown', async () => {

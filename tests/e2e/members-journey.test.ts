@@ -39,7 +39,7 @@ import { type MailServer, startMailServer } from '../support/mail-server.ts'
 import { hasPebble, type Pebble, startPebble, testDomain } from '../support/pebble.ts'
 import { portRelayProgram, relayPorts } from '../support/port-relay.ts'
 import { hasTool, startHouse, until } from '../support/processes.ts'
-import { keptReleases, type Release, unpackRelease } from '../support/releases.ts'
+import { lastRelease, unpackRelease } from '../support/releases.ts'
 import { Station } from '../support/station.ts'
 import { testCards } from '../support/stripe/account.ts'
 import { FakeStripe } from '../support/stripe/fake-stripe.ts'
@@ -179,31 +179,33 @@ describe.runIf(canRun)('three members', () => {
     await waitForText(page, 'You are in the lead')
   }
 
-  step('1. release 0.6.0 has a sale with a picture, two guests and a saved card', async () => {
-    const release = keptReleases().find(({ version }) => version === '0.6.0') as Release
-    const house = await startHouse({
-      main: unpackRelease(release, join(journey.folder, 'release')),
-      dataDir: join(journey.folder, 'first'),
-      env: { ...mail.env, ...toStripeSettings(stripe) },
-    })
-    ends.push(() => house.stop('SIGKILL'))
-    const operator = houseHttp(house.url, house.operatorToken())
-    saleId = (await operator.createSale({ title: 'Spring gala', closesAt: Date.now() + hourMs })).id
-    await addLot(operator, '1', 'Station clock', 192)
-
-    for (const name of ['ada', 'ben'] as const) {
-      const { id } = await operator.send<{ id: SubjectId }>('POST', '/buyers', {
-        name,
-        email: `${name}@example.org`,
+  step(
+    '1. a single server of the last release has a sale with a picture, two guests and a saved card',
+    async () => {
+      const house = await startHouse({
+        main: unpackRelease(lastRelease(), join(journey.folder, 'release')),
+        dataDir: join(journey.folder, 'first'),
+        env: { ...mail.env, ...toStripeSettings(stripe) },
       })
-      tokens[name] = (await operator.issueToken({ subject: id, roles: ['bidder'] })).token
-      await houseHttp(house.url, tokens[name]).enterSale(saleId)
-    }
-    const own = houseHttp(house.url, tokens.ben)
-    stripe.submitPage((await openCardSetup(own, saleId)).url, testCards.works)
-    await checkSavedCard(own, saleId)
-    expect((await house.stop()).code).toBe(0)
-  })
+      ends.push(() => house.stop('SIGKILL'))
+      const operator = houseHttp(house.url, house.operatorToken())
+      saleId = (await operator.createSale({ title: 'Spring gala', closesAt: Date.now() + hourMs })).id
+      await addLot(operator, '1', 'Station clock', 192)
+
+      for (const name of ['ada', 'ben'] as const) {
+        const { id } = await operator.send<{ id: SubjectId }>('POST', '/buyers', {
+          name,
+          email: `${name}@example.org`,
+        })
+        tokens[name] = (await operator.issueToken({ subject: id, roles: ['bidder'] })).token
+        await houseHttp(house.url, tokens[name]).enterSale(saleId)
+      }
+      const own = houseHttp(house.url, tokens.ben)
+      stripe.submitPage((await openCardSetup(own, saleId)).url, testCards.works)
+      await checkSavedCard(own, saleId)
+      expect((await house.stop()).code).toBe(0)
+    },
+  )
 
   step('2. it becomes a member, and two machines join, each with a certificate', async () => {
     await pointPublicName('first')

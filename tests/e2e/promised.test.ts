@@ -1,10 +1,11 @@
-/** What a receipt proves after a correction: by the command line, with release 0.3.0, and in Chromium. */
-import { spawn, spawnSync } from 'node:child_process'
+/** What a receipt proves after a correction: by the command line, with earlier releases, and in Chromium. */
+import { spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { answerFault } from '../../server/testing/answer-check.ts'
 import { hasChromium, openChromium } from '../support/browser.ts'
+import { unpackScene } from '../support/kept-scenes.ts'
 import {
   call,
   type House,
@@ -13,15 +14,11 @@ import {
   startHouse,
   succeeded,
   temporaryFolder,
-  until,
 } from '../support/processes.ts'
-import { keptReleases, type Release, unpackRelease } from '../support/releases.ts'
+import { lastRelease, unpackRelease } from '../support/releases.ts'
 
 const folder = temporaryFolder()
-const older = unpackRelease(
-  keptReleases().find(({ version }) => version === '0.3.0') as Release,
-  join(folder, 'older'),
-)
+const older = unpackRelease(lastRelease(), join(folder, 'older'))
 const tokens: Record<string, string> = {}
 const lot = {
   title: 'Harbour',
@@ -150,33 +147,8 @@ test('PROOF3: a receipt proves the old description and conditions, and no other 
 })
 
 test('a receipt from release 0.3.0 still verifies, and does not claim to prove a description', async () => {
-  const data = join(folder, 'older-data')
-  const child = spawn(process.execPath, [older, 'start', '--json', '--port', '0', '--data', data])
-  const exited = new Promise((resolve) => child.on('exit', resolve))
-  onTestFinished(async () => {
-    child.kill()
-    await exited
-  })
-  let printed = ''
-  child.stdout.on('data', (text) => {
-    printed += text
-  })
-  await until('the older server listens', () => /"url":"http[^"]+"/.test(printed))
-  const url = /"url":"(http[^"]+)"/.exec(printed)?.[1] as string
-  const post = async (token: string, path: string, body: object) =>
-    (await call(url, 'POST', path, { token, body, key: crypto.randomUUID() })).body as Record<string, string>
-  const operator = readFileSync(join(data, 'operator.token'), 'utf8').trim()
-  const { id } = await post(operator, '/auctions', lot)
-  const { token = '' } = await post(operator, '/tokens', { subject: 'ann', roles: ['bidder'] })
-  await post(token, '/bids', { auctionId: id, amount: 2_000 })
-  const read = (path: string) => fetch(url + path, { headers: { authorization: `Bearer ${token}` } })
-  const receipt = save('older-receipt', await (await read(`/auctions/${id}/receipt?seq=2`)).text())
-  const args = [
-    'verify',
-    receipt,
-    '--key',
-    save('older-keys', Object(await (await read('/ledger')).json()).policy),
-  ]
+  const { facts } = unpackScene('0.3.0', 'receipt', join(folder, 'scene'))
+  const args = ['verify', save('older-receipt', facts.receipt), '--key', save('older-keys', facts.keys)]
   expect(succeeded(await martillo(args)).stdout).toContain('amount=2000')
   expect(await martillo([...args, '--description', 'Oil, signed'])).toMatchObject({
     code: 1,

@@ -24,7 +24,6 @@ import {
   temporaryFolder,
   until,
 } from '../support/processes.ts'
-import { keptReleases, unpackRelease } from '../support/releases.ts'
 
 // Debian's QuickFIX 1.15 has dynamic exception specifications in its headers, which are errors from C++17 on.
 const compiler = ['-std=c++14', '-w']
@@ -49,7 +48,7 @@ afterAll(async () => {
 })
 
 /** `main` is the entry point of another release. */
-async function startGateway(port: number, main?: string): Promise<ChildProcess> {
+async function startGateway(port: number): Promise<ChildProcess> {
   const args = [
     'fix',
     '--json',
@@ -60,7 +59,7 @@ async function startGateway(port: number, main?: string): Promise<ChildProcess> 
     '--data',
     join(folder, `gateway-${port}`),
   ]
-  const child = main === undefined ? spawnMartillo(args) : spawn(process.execPath, [main, ...args])
+  const child = spawnMartillo(args)
   running.add(child)
   await listening(
     child,
@@ -252,30 +251,5 @@ test.runIf(here)(
     await until('the later fill', () => summarize(second.lines()).includes('1 F 97 3'))
     expect(summarize(second.lines())).toEqual(['1 F 99 1', '1 F 97 3'])
     await Promise.all([kill(second.child), kill(gateway)])
-  },
-)
-
-test.runIf(here)(
-  'FIX4 QuickFIX continues a session of release 0.3.0, and can use any ClOrdID in it',
-  async () => {
-    const { buy, config, port, quick } = await openMarket('old')
-    const release =
-      keptReleases().find(({ version }) => version === '0.3.0') ?? expect.fail('0.3.0 is not kept')
-    const previous = await startGateway(port, unpackRelease(release, join(folder, 'release')))
-    const client = startClient(config, quick)
-    await until('the logon', () => client.lines().includes('logon'))
-    for (const line of ['sell 1 100 10.50', 'sell 2 5 12', 'cancel 3 2 sell']) client.send(line)
-    await until('the reports', () => reportsOf(client.lines()).length === 3)
-    await kill(previous)
-    await buy()
-
-    const gateway = await startGateway(port)
-    await until('the missed fill', () => reportsOf(client.lines()).length === 4)
-    for (const line of ['sell ORD-4 7 11', 'cancel C-1 ORD-4 sell', 'cancel C-2 1 sell']) client.send(line)
-    await until('all reports', () => reportsOf(client.lines()).length === 7)
-    expect(summarize(client.lines())).toEqual([
-      ...['1 0 100 0', '2 0 5 0', '3 4 0 0', '1 F 99 1', 'ORD-4 0 7 0', 'C-1 4 0 0', 'C-2 4 0 1'],
-    ])
-    await Promise.all([kill(client.child), kill(gateway)])
   },
 )

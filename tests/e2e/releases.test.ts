@@ -29,7 +29,7 @@ import {
 import {
   currentBuild,
   hashOfBuild,
-  keptReleases,
+  keptBuilds,
   lastRelease,
   readPart,
   refusalToKeep,
@@ -44,7 +44,7 @@ afterAll(() => removeFolder(folder))
 
 describe('kept releases', () => {
   test('COMPAT12: a kept build is what its hash says, and is not run with packages that break with it', () => {
-    for (const release of keptReleases()) {
+    for (const release of keptBuilds()) {
       const build = new Map<string, string>(JSON.parse(readPart(release.version, 'build').toString('utf8')))
       expect(hashOfBuild(build)).toBe(release.build)
       expect(Object.keys(release.packages)).toEqual(expect.arrayContaining(['lmdb', 'msgpackr']))

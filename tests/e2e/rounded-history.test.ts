@@ -1,4 +1,9 @@
-/** Release 0.4.0 rounds numbers when it packs a sale's books. This build reads them exactly. */
+/**
+ * Release 0.4.0 rounds numbers when it packs a sale's books. This build reads them exactly.
+ *
+ * In the first sale, that release has sold tickets and lots at a tax of 4.712%. In the second, staff entered the largest amount
+ * by mistake, after a discount, and removed it.
+ */
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import type { GroupId } from '../../protocol/ids.ts'
@@ -6,13 +11,12 @@ import { openData } from '../../state-cluster/storage/data-folder.ts'
 import { hashesRange } from '../../state-cluster/storage/hash-list.ts'
 import { decodeBytes, encodeBytes } from '../../state-cluster/storage/layout.ts'
 import { folderForTest, houseForTest } from '../support/backups.ts'
+import { unpackScene } from '../support/kept-scenes.ts'
 import { call, type House, martillo, succeeded } from '../support/processes.ts'
-import { keptReleases, type Release, unpackRelease } from '../support/releases.ts'
 
 interface Answer {
   readonly id: string
   readonly token: string
-  readonly invoices: readonly { readonly id: string; readonly total: number }[]
 }
 
 async function ask(
@@ -33,51 +37,11 @@ async function joinSale(house: House, sale: string): Promise<Answer> {
   return guest
 }
 
-/** Sells tickets and lots at a tax of 4.712%. */
-async function sellAtFractionalTax(house: House): Promise<string> {
-  const charges = { taxBasisPoints: 471.2, taxOn: 'both' }
-  const { id } = await ask(house, 'POST', '/sales', { title: 'A gala', charges })
-  const ticket = { title: 'A ticket', price: 1_000, stock: 100, taxable: true }
-  const item = await ask(house, 'POST', `/sales/${id}/items`, ticket)
-  for (let lot = 1; lot <= 12; lot++) {
-    const guest = await joinSale(house, id)
-    const terms = { lot: String(lot), title: 'A clock', openingBid: 1_000, durationMs: 600_000 }
-    const { id: auctionId } = await ask(house, 'POST', `/sales/${id}/lots`, terms)
-    await ask(house, 'POST', '/bids', { auctionId, amount: 1_000 }, guest.token)
-    await ask(house, 'POST', `/auctions/${auctionId}/close`, {})
-    await ask(house, 'POST', `/sales/${id}/item-orders`, { itemId: item.id }, guest.token)
-    const { invoices } = await ask(house, 'POST', `/sales/${id}/invoices`, { bidderId: guest.id })
-    for (const invoice of invoices) {
-      const payment = { amount: invoice.total, method: 'cash' }
-      await ask(house, 'POST', `/invoices/${encodeURIComponent(invoice.id)}/payments`, payment)
-    }
-  }
-  return id
-}
-
-/** Enters the largest amount by mistake, after a discount. */
-async function mistypeAnAmount(house: House): Promise<string> {
-  const { id } = await ask(house, 'POST', '/sales', { title: 'A sale' })
-  const { id: bidderId } = await joinSale(house, id)
-  const path = `/sales/${id}/invoice-lines`
-  const add = (kind: string, amount: number) => ask(house, 'POST', path, { bidderId, kind, amount })
-  await add('shipping', 2_000)
-  await add('discount', 500)
-  const mistake = await add('shipping', Number.MAX_SAFE_INTEGER)
-  await ask(house, 'DELETE', `${path}/${encodeURIComponent(mistake.id)}`)
-  for (let line = 1; line <= 32; line++) await add('other', 100 * line)
-  await ask(house, 'POST', `/sales/${id}/invoices`, {})
-  return id
-}
-
 /** Compare the results with `toMatchObject`, because this build returns more fields than release 0.4.0. */
 const readBooks = (house: House, sales: readonly string[]): Promise<unknown[]> =>
   Promise.all(
     sales.flatMap((id) => ['invoices', 'purchases'].map((list) => ask(house, 'GET', `/sales/${id}/${list}`))),
   )
-
-const unpackOld = (folder: string): string =>
-  unpackRelease(keptReleases().find(({ version }) => version === '0.4.0') as Release, join(folder, 'old'))
 
 /** Replaces the ledger's hashes, with valid checksums. */
 async function spoilLedger(dataDir: string): Promise<void> {
@@ -91,19 +55,15 @@ async function spoilLedger(dataDir: string): Promise<void> {
 
 test('STORE9 and LEDGER11: books that release 0.4.0 rounded open exactly, from its folder and from its backup', async () => {
   const folder = folderForTest()
-  const [dataDir, restored, backup] = ['data', 'restored', 'backup.tar.gz'].map((name) =>
-    join(folder, name),
-  ) as [string, string, string]
-  const old = await houseForTest({ dataDir, main: unpackOld(folder) })
-  const sales = [await sellAtFractionalTax(old), await mistypeAnAmount(old)]
-  const books = await readBooks(old, sales)
-  succeeded(await martillo(['backup', backup], { MARTILLO_URL: old.url, MARTILLO_DATA_DIR: dataDir }))
-  await old.stop()
+  const { dataDir, env, facts } = unpackScene('0.4.0', 'rounded-books', folder)
+  const { books, sales } = facts
+  const backup = join(folder, 'backup.tar.gz')
+  const restored = join(folder, 'restored')
 
   succeeded(await martillo(['verify', dataDir, backup]))
-  succeeded(await martillo(['restore', backup, '--live', '--data', restored]))
+  succeeded(await martillo(['restore', backup, '--live', '--data', restored], env))
   for (const copy of [dataDir, restored]) {
-    const house = await houseForTest({ dataDir: copy })
+    const house = await houseForTest({ dataDir: copy, env })
     expect(await readBooks(house, sales)).toMatchObject(books)
     // These fill the rounded block, which is then written again.
     const { id: bidderId } = await joinSale(house, sales[1] as string)
@@ -114,7 +74,7 @@ test('STORE9 and LEDGER11: books that release 0.4.0 rounded open exactly, from i
   succeeded(await martillo(['verify', dataDir]))
 
   await spoilLedger(restored)
-  const house = await houseForTest({ dataDir: restored })
+  const house = await houseForTest({ dataDir: restored, env })
   expect(await readBooks(house, sales.slice(0, 1))).toMatchObject(books.slice(0, 2))
   const spoiled = join(folder, 'spoiled.tar.gz')
   succeeded(await martillo(['backup', spoiled], { MARTILLO_URL: house.url, MARTILLO_DATA_DIR: restored }))

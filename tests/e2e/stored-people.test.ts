@@ -1,11 +1,12 @@
-/** Release 0.5.0 stores a rehearsal, a substitute and a link. This build opens them, and keeps its rules for them. */
-import { join } from 'node:path'
+/**
+ * Release 0.5.0 has stored a gala, in which Al and Bo share a paddle and Sam has arrived for Gus, and a rehearsal of it. This
+ * build opens them, and keeps its rules for them.
+ */
 import { afterAll, expect, test } from 'vitest'
+import { unpackScene } from '../support/kept-scenes.ts'
 import { call, type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
-import { keptReleases, type Release, unpackRelease } from '../support/releases.ts'
 
 const folder = temporaryFolder()
-const dataDir = join(folder, 'data')
 let house: House
 
 afterAll(async () => {
@@ -19,38 +20,13 @@ async function send(request: string, body?: object) {
 }
 
 test('COPY5, GUEST8, COUPLE1: a rehearsal, a substitute and a link of release 0.5.0 open whole', async () => {
-  const release = keptReleases().find(({ version }) => version === '0.5.0') as Release
-  house = await startHouse({ dataDir, main: unpackRelease(release, join(folder, 'build')) })
-  const { id: real } = await send('POST /sales', {
-    title: 'Gala',
-    mode: 'silent',
-    closesAt: Date.now() + 3_600_000,
-  })
-  await send(`POST /sales/${real}/lots`, { lot: '1', title: 'Hamper', openingBid: 1_000 })
-  const people = [
-    { name: 'Al Pair', paddle: 1, notes: 'Vegan' },
-    { name: 'Bo Pair', paddle: 1 },
-    { name: 'Gus Absent', paddle: 2, table: '7', email: 'gus@example.org' },
-  ]
-  const [al, bo, gus] = (await send('POST /people/import', { saleId: real, people })).results
-  await send(`POST /sales/${real}/arrivals`, { bidderId: gus.id, name: 'Sam Instead', email: '' })
-  const { id: practice } = await send(`POST /sales/${real}/copy`, {
-    title: 'Practice',
-    practice: true,
-    lots: 'all',
-    guests: true,
-  })
-  await send(`POST /sales/${practice}/publish`, {})
-  await send(`POST /sales/${practice}/arrivals`, { bidderId: bo.id, table: '3' })
-  await send('POST /people', { saleId: practice, name: 'Walk In' })
-  await send(`POST /auctions/${real}:1/floor-bid`, { paddle: 1, amount: 1_000 })
+  const { dataDir, env, facts } = unpackScene('0.5.0', 'people', folder)
+  const { al, bo, gus, practice, real, stored } = facts
   const readAll = (ids: readonly string[]) =>
     Promise.all(ids.flatMap((id) => ['door', 'paddles'].map((page) => send(`GET /sales/${id}/${page}`))))
-  const stored = await readAll([real, practice])
   expect(stored).toMatchObject([{ arrived: 1, expected: 3 }, {}, { arrived: 1, expected: 4 }, {}])
-  await house.stop()
 
-  house = await startHouse({ dataDir })
+  house = await startHouse({ dataDir, env })
   expect((await send('GET /house')).features).toContain('own_records')
   expect(await readAll([real, practice])).toEqual(stored)
   const renamed = await send(`POST /sales/${practice}/arrivals`, { bidderId: al.id, name: 'Test Person' })

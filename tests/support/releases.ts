@@ -1,7 +1,7 @@
 /**
- * Release fixtures: packed builds of earlier releases, each with a data folder and a backup that it wrote.
+ * Release fixtures: a data folder and a backup that each release wrote, and the packed builds that tests and benchmarks run.
  *
- *     tests/testdata/releases/0.2.0/   release.json   build.br   folder.br   backup.br
+ *     tests/testdata/releases/0.13.0/   release.json   build.br   folder.br   backup.br
  *
  * `npm run tool -- release:keep` writes them. A build is the JavaScript in `dist/`. Packages that it loads
  * from node_modules are not included; release.json lists their versions. The same sources give the same build
@@ -59,6 +59,7 @@ type Part =
   | `members-${'killed' | 'answers'}`
   | `orders-${'stopped' | 'answers'}`
   | `waits-${'killed' | 'answers'}`
+  | `scene-${string}`
   | `setups-${'killed' | 'answers'}`
   | `trade-${'killed' | 'answers'}`
 
@@ -73,6 +74,10 @@ export function keptReleases(): readonly Release[] {
     .map((file): Release => JSON.parse(readFileSync(file, 'utf8')))
     .sort((a, b) => a.version.localeCompare(b.version, 'en', { numeric: true }))
 }
+
+/** Lists the releases whose build is stored too, oldest first. */
+export const keptBuilds = (): readonly Release[] =>
+  keptReleases().filter(({ version }) => hasPart(version, 'build'))
 
 const ownVersion: string = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).version
 
@@ -105,7 +110,7 @@ export function writePart(version: string, part: Part, bytes: Uint8Array): void 
   const params = {
     [constants.BROTLI_PARAM_LGWIN]: constants.BROTLI_MAX_WINDOW_BITS,
     // The best quality would take minutes for PostgreSQL's files.
-    [constants.BROTLI_PARAM_QUALITY]: part === 'orders-stopped' ? 9 : constants.BROTLI_MAX_QUALITY,
+    [constants.BROTLI_PARAM_QUALITY]: bytes.length > 20_000_000 ? 9 : constants.BROTLI_MAX_QUALITY,
     [constants.BROTLI_PARAM_SIZE_HINT]: bytes.length,
   }
   writeFileSync(partFile(version, part), brotliCompressSync(bytes, { params }))
@@ -171,37 +176,20 @@ export function unpackBuild(build: Build, version: string, folder: string): stri
   return join(folder, 'dist/main.js')
 }
 
-/** Unpacks the build of a release fixture, with the packages that it needs. */
+/** Unpacks the build of a release fixture. Throws if it needs a package whose installed version is incompatible. */
 export function unpackRelease({ version, packages }: Release, folder: string): string {
-  for (const [name, needed] of Object.entries(packages)) {
-    const source = findSubstitute(name, needed)
-    if (source === undefined) continue
+  if (!hasPart(version, 'build'))
+    throw new Error(`only the data of release ${version} is kept, and not its build`)
 
-    const link = join(folder, 'dist/node_modules', name)
-    mkdirSync(dirname(link), { recursive: true })
-    symlinkSync(source, link)
+  for (const [name, needed] of Object.entries(packages)) {
+    if (name.startsWith('uws-node')) {
+      mkdirSync(join(folder, 'dist/node_modules'), { recursive: true })
+      symlinkSync(join(import.meta.dirname, 'uws-alias'), join(folder, 'dist/node_modules', name))
+    } else if (lineOf(installed(name)) !== lineOf(needed))
+      throw new Error(`release ${version} needs ${name} ${needed}, and ${installed(name)} is installed`)
   }
   const build: Build = new Map(JSON.parse(readPart(version, 'build').toString('utf8')))
   return unpackBuild(build, version, folder)
-}
-
-/**
- * Returns the folder that serves a stored build as this package, unless the installed version does. An incompatible
- * version needs an alias such as `pdfkit-0.21`. Throws if there is none.
- */
-function findSubstitute(name: string, needed: string): string | undefined {
-  if (name.startsWith('uws-node')) return join(import.meta.dirname, 'uws-alias')
-
-  const found = installed(name)
-  if (lineOf(found) === lineOf(needed)) return undefined
-
-  const alias = `${name}-${lineOf(needed)}`
-  const source = join(root, 'node_modules', alias)
-  if (!existsSync(source))
-    throw new Error(
-      `a release needs ${name} ${needed}, and ${found} is installed: install the former as ${alias}`,
-    )
-  return source
 }
 
 function installed(name: string): string {
