@@ -137,7 +137,6 @@ class RoomRig {
       saleId,
       url,
       sources: build.sources,
-      version: build.version,
       operatorToken: operatorToken(),
     }
     const file = join(import.meta.dirname, 'guests.ts')

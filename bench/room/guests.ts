@@ -40,7 +40,6 @@ export interface Setting {
   readonly operatorToken: string
   /** The folder whose `clients/` the guests run. */
   readonly sources: string
-  readonly version: string
 }
 
 /** clients/web/testing/room-guest.ts, which is type-checked with the pages. */
@@ -167,7 +166,6 @@ async function signIn(id: string): Promise<Account> {
 }
 
 const customers = await Promise.all(range(returning).map(nameCustomerId).map(signIn))
-const knowsSaleField = setting.version !== '0.6.0'
 
 /** A customer needs only a paddle. */
 async function register(customer: Account | undefined): Promise<Account> {
@@ -176,12 +174,7 @@ async function register(customer: Account | undefined): Promise<Account> {
     return customer
   }
 
-  const account = await connectHttp(url).registerBuyer({
-    name: 'Guest',
-    ...(knowsSaleField && { sale: { id: saleId } }),
-  })
-  if (account.paddle === undefined) await connectHttp(url, account.token).enterSale(saleId)
-  return account
+  return await connectHttp(url).registerBuyer({ name: 'Guest', sale: { id: saleId } })
 }
 
 /** Registers a guest and an account for each of its replayers. Returns the guest's token. */
