@@ -24,7 +24,7 @@ test.runIf(hasChromium())(
     const size = { guests: 10, lots: 264, seconds: 1, earlySeconds: 0, returning: 0 }
     const saleId = await createGala(houseHttp(url, operatorToken()), size.lots)
 
-    const setting: Setting = { ...size, url, saleId, operatorToken: '', sources: root, version: 'current' }
+    const setting: Setting = { ...size, url, saleId, operatorToken: '', sources: root }
     const file = fileURLToPath(new URL('../../bench/room/guests.ts', import.meta.url))
     const [guests] = await Child.start(file, [JSON.stringify(setting)])
     onTestFinished(() => guests.stop())
