@@ -111,8 +111,8 @@ async function download(
     headers,
     redirect: 'manual',
     signal: AbortSignal.any([io.signal, request.signal]),
-  }).catch(() => {
-    const text = `no response from ${target.url}: a backup needs a running server (name another with --url)`
+  }).catch((error: unknown) => {
+    const text = `no response from ${target.url} (${describeError(error)}): a backup needs a running server (name another with --url)`
     throw new CliFailure(exitCodes.unreachable, text, { code: 'unreachable' })
   })
   if (response.status !== 200 || response.body === null) {

@@ -20,11 +20,9 @@ export class VersionError extends BackupError {
   }
 }
 
-/** Includes the cause, because `fetch` puts the reason for a network failure there. */
+/** Prefers the cause of a `TypeError`, because `fetch` puts the reason for a network failure there. */
 export function describeError(error: unknown): string {
   if (!(error instanceof Error)) return String(error)
   const { cause, message, name } = error
-  return error instanceof TypeError && cause instanceof Error
-    ? `${message}: ${cause.message}`
-    : message || name
+  return error instanceof TypeError && cause instanceof Error ? describeError(cause) : message || name
 }
