@@ -1,6 +1,7 @@
 /** `npm run tool -- NAME [ARGUMENTS]` runs a development tool that is needed too rarely to have an npm script. */
 import { spawnSync } from 'node:child_process'
 import { delimiter, join, resolve } from 'node:path'
+import '../cmd/require-node.mjs'
 
 /** The command and the description of each tool. npm puts node_modules/.bin on the PATH. */
 const tools = {

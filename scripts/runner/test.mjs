@@ -13,6 +13,7 @@ import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
+import '../../cmd/require-node.mjs'
 import { readCpuMs } from './cpu-time.mjs'
 import { listFiles, listShortenedFiles } from './test-suites.mjs'
 
