@@ -3,9 +3,10 @@ import { existsSync, mkdtempDisposableSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { Command, Option } from 'commander'
-import { Comparison, formatDifference } from '../../tests/explore/compare/comparison.ts'
+import { Comparison, formatDifference, type Topic } from '../../tests/explore/compare/comparison.ts'
 import type { Difference } from '../../tests/explore/compare/duet.ts'
-import { type Theme, themeNames } from '../../tests/explore/stories/steering.ts'
+import { allSales } from '../../tests/explore/stories/opening.ts'
+import { themeNames } from '../../tests/explore/stories/steering.ts'
 import { builtMain } from '../../tests/support/processes.ts'
 import { keptBuilds, lastRelease, unpackRelease } from '../../tests/support/releases.ts'
 import { decimal, integer, startTimer } from './explore-options.ts'
@@ -21,15 +22,21 @@ const program = new Command('npm run compare --')
   .option('--minutes <number>', 'the time for telling stories', decimal, 5)
   .option('--shorten-minutes <number>', 'the time for shortening what was found', decimal, 2)
   .addOption(new Option('--theme <name>', 'give every story this theme').choices(themeNames))
+  .addOption(
+    new Option('--sale <name>', 'play every story in the timed, the live or the independent sale').choices(
+      allSales,
+    ),
+  )
   .parse()
-const options = program.opts<{
-  before: string
-  after?: string
-  seed: number
-  minutes: number
-  shortenMinutes: number
-  theme?: Theme
-}>()
+const options = program.opts<
+  Topic & {
+    before: string
+    after?: string
+    seed: number
+    minutes: number
+    shortenMinutes: number
+  }
+>()
 
 function findMain(build: string, folder: string): string {
   const release = keptBuilds().find(({ version }) => version === build)
@@ -46,7 +53,7 @@ async function tellStories(mains: readonly [string, string]): Promise<Difference
   for (let { seed } = options; !isTimeUp(); seed++)
     await Comparison.use(mains, found, async (comparison) => {
       let told = 0
-      while (told < storiesPerRound && !isTimeUp()) await comparison.improvise(seed, told++, options.theme)
+      while (told < storiesPerRound && !isTimeUp()) await comparison.improvise(seed, told++, options)
       const { episodes } = comparison.coverage
       console.log(
         `seed ${seed}: ${told} stories, ${episodes} moves, ${found.size} kinds of difference so far`,

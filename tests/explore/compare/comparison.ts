@@ -11,6 +11,13 @@ const detailsMax = 8
 
 const nameKind = ({ kind, operation }: Difference): string => `${operation}: ${kind}`
 
+/** Narrows the stories to what a change touches. By default, each story draws both. */
+export interface Topic {
+  readonly theme?: Theme
+  /** The name of a sale of the scene. */
+  readonly sale?: string
+}
+
 export class Comparison {
   readonly coverage = new Coverage()
   readonly #deployments: Pair<Deployment>
@@ -35,7 +42,7 @@ export class Comparison {
   }
 
   /** A story ends at a difference of a new kind. It goes on past a known one, which would otherwise hide all that can follow it. */
-  async improvise(seed: number, number: number, theme?: Theme): Promise<void> {
+  async improvise(seed: number, number: number, { sale, theme }: Topic): Promise<void> {
     const { changes, setUp } = drawSetUp(seed, number, storyLength, 'none')
     const showsAdvanceBids = number % 2 === 1
     const scenery = { sales: allSales, showsAdvanceBids, setUp }
@@ -47,6 +54,7 @@ export class Comparison {
       const { coverage } = this
       const chosen = theme ?? findTheme(seed, number, undefined)
       const steering = new Steering(seed, number, chosen, side.cast, coverage, undefined)
+      if (sale !== undefined) steering.focusOn(sale)
       let changeCount = 0
 
       function* drawMoves(): Generator<Move> {

@@ -144,7 +144,7 @@ export class Steering {
   readonly #coverage: Coverage
   readonly #theme: Theme
   readonly #colleague: Name
-  readonly #sale: string
+  #sale: string
   /** The moves that have changed or named each record. */
   readonly #touched = new Map<string, Set<string>>()
   #guest: Guest
@@ -176,6 +176,11 @@ export class Steering {
     const mayBeIndependent = this.#guest === 'ann' && theme !== 'terms' && theme !== 'jobs'
     const sale = mayBeIndependent && random.chance(0.15) ? 'market' : ordinary
     this.#sale = !themesOfSales.includes(this.#theme) && random.chance(0.3) ? 'single' : sale
+  }
+
+  /** Replaces the sale that was drawn. Call it before the first move. */
+  focusOn(sale: string): void {
+    this.#sale = sale
   }
 
   /** The people and the sale that the story is about. */
