@@ -306,49 +306,42 @@ test.runIf(hasPython)('CLIENT80 Python, through an outage', { timeout }, async (
   await expectTruth(steps, JSON.parse(told), 'not_placed')
 })
 
-/** Cancels everything before each quote. The response to the first message with several cancellations is lost. */
+/** Another program places order 50 while the response to order 1 is on its way. The trader then cancels all, and quotes. */
 const requotingTrader = `
-import asyncio, json, sys
+import asyncio, sys, threading
 from martillo import http
 from martillo.api import Api
 
 async def main():
-    api = Api(sys.argv[1], sys.argv[2])
-    everything = {"marketId": sys.argv[3].split(":")[0], "upTo": 1000}
-    sell = {"bookId": sys.argv[3], "side": "sell", "quantity": int(sys.argv[4])}
-    sent, ask = [], http._ask
+    api, other = Api(sys.argv[1], sys.argv[2]), Api(sys.argv[1], sys.argv[2])
+    sell = lambda number: {"bookId": sys.argv[3], "side": "sell", "quantity": 1, "number": number, "price": 1000 + number}
+    has_arrived, may_respond, ask = threading.Event(), threading.Event(), http._ask
 
-    def ask_and_lose(request, timeout_s):
+    def respond_late(request, timeout_s):
+        http._ask = ask
         response = ask(request, timeout_s)
-        sent.append(request.data)
-        if sent.count(request.data) == 1 and request.data.count(b"upTo") > 1:
-            raise OSError("lost")
+        has_arrived.set()
+        may_respond.wait()
         return response
 
-    http._ask = ask_and_lose
-    calls = []
-    for number in range(1, 7):
-        calls.append(api.cancel_orders(everything))
-        calls.append(api.place_order({**sell, "number": number, "price": 1000 + number}))
-    await asyncio.gather(*calls, return_exceptions=True)
-    print(json.dumps([len(set(sent)), sent.count(sent[-1]) > 1]))
+    http._ask = respond_late
+    first = asyncio.create_task(api.place_order(sell(1)))
+    await asyncio.to_thread(has_arrived.wait)
+    await other.place_order(sell(50))
+    later = asyncio.gather(api.cancel_orders({"marketId": sys.argv[3].split(":")[0], "upTo": 1000}), api.place_order(sell(100)))
+    asyncio.get_running_loop().call_soon(may_respond.set)
+    await asyncio.gather(first, later)
 
 asyncio.run(main())
 `
 
 test.runIf(hasPython)(
-  'CLIENT27 Python merges quotes with the cancellations that cover them',
+  "CLIENT27 Python's cancel-all covers another program's order, and not the quote behind it",
   { timeout },
   async () => {
     const bookId = await openMarket(house)
-    const requote = async (id: string, quantity: number): Promise<unknown> =>
-      JSON.parse(await runPython(requotingTrader, house.server.url, token, id, String(quantity)))
-    expect(await requote(bookId, 1)).toEqual([3, true])
-    expect(await readBook(bookId)).toEqual({ accepted: range(1_001, 1_007), resting: [1_006] })
-
-    const unfundedId = await openMarket(house)
-    expect(await requote(unfundedId, 10 ** 12)).toEqual([3, true])
-    expect(await readBook(unfundedId)).toEqual({ accepted: [], resting: [] })
+    await runPython(requotingTrader, house.server.url, token, bookId)
+    expect(await readBook(bookId)).toEqual({ accepted: [1_001, 1_050, 1_100], resting: [1_100] })
   },
 )
 
@@ -456,46 +449,6 @@ test.runIf(hasPython)(
   async () => {
     const told = await runPython(resignedTrader, house.server.url, token, await openMarket(house))
     expect(JSON.parse(told)).toEqual([{ count: 0 }, 1])
-  },
-)
-
-/** Order 1 was refused long ago. The trader sends it again, and is told to slow down first. */
-const throttledTrader = `
-import asyncio, json, sys
-from martillo import http
-from martillo.api import Api
-
-async def main():
-    api = Api(sys.argv[1], sys.argv[2])
-    sell = lambda number, quantity=1: api.place_order(
-        {"bookId": sys.argv[3], "side": "sell", "quantity": quantity, "number": number, "price": 1000 + number}
-    )
-    await asyncio.gather(sell(1, 10**12), sell(2), sell(3), return_exceptions=True)
-    loop, has_left, ask = asyncio.get_running_loop(), asyncio.Event(), http._ask
-
-    def throttle_once(request, timeout_s):
-        http._ask = ask
-        loop.call_soon_threadsafe(has_left.set)
-        return 429, b"", {"Retry-After": "0"}
-
-    http._ask = throttle_once
-    again = asyncio.ensure_future(sell(1, 10**12))
-    await has_left.wait()
-    cancellation = api.cancel_orders({"marketId": sys.argv[3].split(":")[0], "upTo": 1000})
-    error, cancelled, _ = await asyncio.gather(again, cancellation, sell(4), return_exceptions=True)
-    print(json.dumps([error.code, cancelled]))
-
-asyncio.run(main())
-`
-
-test.runIf(hasPython)(
-  "CLIENT27 the repeated refusal of an old order narrows none of Python's cancellations",
-  { timeout },
-  async () => {
-    const bookId = await openMarket(house)
-    const told = await runPython(throttledTrader, house.server.url, token, bookId)
-    expect(JSON.parse(told)).toEqual(['funds_insufficient', { count: 2 }])
-    expect((await readBook(bookId)).resting).toEqual([1_004])
   },
 )
 

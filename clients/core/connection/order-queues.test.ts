@@ -87,36 +87,23 @@ it('CLIENT27 batches and a cancel-all share a frame, and each caller gets their 
   ])
 })
 
-it('CLIENT27 quotes share a frame with the cancellations that cover them, also when it is resent', () => {
+it('CLIENT27 a cancel-all leaves as it was called, and the orders that it covers wait for its response', () => {
   const { reconnect, trade, transport } = open()
-  const cancelAll = { type: 'cancel_orders', marketId: 'm', upTo: 1_000 } as const
+  const cancelAll = { type: 'cancel_orders', marketId: 'm', session: 0, upTo: 1_000 } as const
   void trade(sell(1))
-  void trade({ ...cancelAll, session: 0 })
+  void trade(cancelAll)
   void trade(sell(5))
-  void trade({ type: 'batch_orders', ...named, requests: [cancelAll, { ...terms, number: 6 }] })
-  void trade({ ...cancelAll, session: 0 })
   const replyTo = transport.last.sentOf('place_order')[0]?.id ?? 0
   transport.last.push({ type: 'order_placed', replyTo, ...named, number: 1, ...placed })
+  expect(transport.last.sentOf('cancel_orders')).toMatchObject([cancelAll])
 
-  const requests = [{ upTo: 1 }, { number: 5 }, { upTo: 5 }, { number: 6 }, { upTo: 1_000 }]
-  expect(transport.last.sentOf('batch_orders')).toMatchObject([{ requests }])
   reconnect()
-  expect(transport.last.sentOf('batch_orders')).toMatchObject([{ requests }])
-})
+  const resent = transport.last.sentOf('cancel_orders')
+  expect(resent).toMatchObject([cancelAll])
+  expect(transport.last.sentOf('place_order')).toEqual([])
 
-it('CLIENT27 quotes that are all refused still share a frame with their cancellations', () => {
-  const { trade, transport } = open()
-  const cancelAll = { type: 'cancel_orders', marketId: 'm', upTo: 1_000 } as const
-  void trade({ type: 'batch_orders', ...named, requests: [{ ...terms, number: 1 }] })
-  for (const number of [2, 3]) {
-    void trade({ ...cancelAll, session: 0 })
-    void trade(sell(number))
-  }
-  const replyTo = transport.last.sentOf('batch_orders')[0]?.id ?? 0
-  transport.last.push({ type: 'orders_batched', replyTo, ...named, answers: [{ code: 'book_not_open' }] })
-
-  const requests = [{ upTo: 1 }, { number: 2 }, { upTo: 2 }, { number: 3 }]
-  expect(transport.last.sentOf('batch_orders')[1]).toMatchObject({ requests })
+  transport.last.push({ type: 'orders_cancelled', replyTo: resent[0]?.id ?? 0, count: 1 })
+  expect(transport.last.sentOf('place_order')).toMatchObject([{ number: 5 }])
 })
 
 it('CLIENT81 no order of a protected session goes on another socket before `open_session`', async () => {

@@ -18,7 +18,6 @@ import { isRetried } from '../../../protocol/socket/retried-errors.ts'
 import type { ServerFrameOf } from '../../../protocol/socket/server-frames.ts'
 import { ClientError, type ClientErrorCode } from '../errors.ts'
 import { copyRequest } from '../exchange/copy-request.ts'
-import { findUsedTo, narrowCancellations } from '../exchange/covering-cancellations.ts'
 import {
   countMergeable,
   findTradingSession,
@@ -36,7 +35,7 @@ export type OrderFrame = ClientFrameOf<OrderRequest['type']>
 
 interface Call {
   readonly id: OrderFrame['id']
-  request: OrderRequest
+  readonly request: OrderRequest
   /** Removes the call from its queue, and tells its caller. Later calls do nothing. */
   readonly settle: (outcome: OrderOutcome | ClientError) => void
   /** When it was first sent, by the monotonic clock. */
@@ -166,7 +165,6 @@ export class OrderQueues {
     for (const [at, { id, request, settle }] of calls.entries())
       settle(confirm(calls.length === 1 ? outcome : pickOutcome(outcome, shares[at] as Share, request, id)))
 
-    narrowCancellations(queue.calls, findUsedTo(calls, [outcome], outcome.type !== 'orders_batched'))
     queue.retries = 0
     queue.batchMax = Math.min(ordersPerBatchMax, 2 * queue.batchMax)
     this.#sendNext(queue)

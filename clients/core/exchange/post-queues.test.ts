@@ -93,89 +93,41 @@ it("CLIENT27 a caller's batch is never split", async () => {
   }
 })
 
-it('CLIENT27 a cancellation that covers later orders is narrowed only when the last number is known', async () => {
+it('CLIENT27 a cancel-all leaves as it was called, and the orders that it covers wait for its response', async () => {
   const { cancelAll, next, sell } = open()
-  void Promise.all([sell(1), cancelAll(), sell(2), cancelAll(), sell(3), cancelAll(), sell(4), cancelAll()])
-  ;(await next()).answer({ ...placed, repeated: true })
+  void Promise.all([sell(1), cancelAll(), sell(2), cancelAll(2), sell(3), cancelAll(), sell(4)])
+  ;(await next()).answer(placed)
 
   const alone = await next()
   expect(alone.body).toEqual({ marketId: 'm', upTo: 1_000 })
   alone.answer({ count: 9 })
-  const pair = await next()
-  expect(pair.body.requests).toMatchObject([{ number: 2 }, { upTo: 1_000 }])
-  pair.answer({ answers: [placed, { count: 1 }] })
 
-  expect((await next()).body.requests).toMatchObject([
-    { number: 3 },
-    { upTo: 3 },
-    { number: 4 },
-    { upTo: 1_000 },
-  ])
+  const merged = await next()
+  expect(merged.body.requests).toMatchObject([{ number: 2 }, { upTo: 2 }, { number: 3 }, { upTo: 1_000 }])
+  merged.answer({ answers: [placed, { count: 1 }, placed, { count: 1 }] })
+  expect(listNumbers(await next())).toEqual([4])
 })
 
-it('CLIENT27 a refusal shows the last number too, unless it may be a repeated one', async () => {
-  const { cancelAll, http, next, sell, tell } = open()
-  const halted = problem('book_not_open', 409)
-  const resent = { headers: { 'idempotency-age': '5' } }
-  void tell(http.order('/orders', { ...order, number: 1 }, resent))
-  void Promise.all([cancelAll(), sell(2), cancelAll(), sell(3), cancelAll(), sell(4)])
-  ;(await next()).answer(halted, 409)
-
-  const alone = await next()
-  expect(alone.body).toEqual({ marketId: 'm', upTo: 1_000 })
-  alone.answer({ count: 9 })
-  ;(await next()).answer({ answers: [{ code: halted.code }, { count: 0 }], problems: [halted] })
-  expect((await next()).body.requests).toMatchObject([{ number: 3 }, { upTo: 3 }, { number: 4 }])
-})
-
-it.each([problem('rate_limited', 429), problem('overloaded', 503)])(
-  'CLIENT27 a refusal that follows $code may be that of an old order, and narrows no cancellation',
-  async (busy) => {
-    const { cancelAll, clock, next, sell, sent } = open()
-    void Promise.all([sell(1), cancelAll(), sell(10)])
-    ;(await next()).answer(busy, busy.status, { 'retry-after': '0' })
-
-    await vi.waitUntil(() => clock.advance(1) ?? sent.length > 0, { interval: 1 })
-    const retry = await next()
-    expect(retry.headers).toHaveProperty('idempotency-age')
-    retry.answer(problem('funds_insufficient', 409), 409)
-    expect((await next()).body).toEqual({ marketId: 'm', upTo: 1_000 })
-  },
-)
-
-it('CLIENT27 an account that may be out of date narrows no cancellation', async () => {
+it('CLIENT26 an order behind a cancel-all gets the next number without another read', async () => {
   const { cancelAll, http, next } = open()
   void Promise.all([placeOrder(http, order), cancelAll(), placeOrder(http, order)])
-  ;(await next()).answer({ numbers: [7] }, 200, { 'possibly-stale': 'true' })
-  expect((await next()).body.requests).toMatchObject([{ number: 8 }, { upTo: 1_000 }])
-})
-
-it('CLIENT26 orders without a number share a request with the cancellations that cover them', async () => {
-  const { cancelAll, http, next } = open()
-  const requote = () => [placeOrder(http, order), cancelAll(), placeOrder(http, order), cancelAll()]
-  void Promise.all(requote())
   ;(await next()).answer({ numbers: [7] })
 
   const first = await next()
-  expect(first.body.requests).toMatchObject([{ number: 8 }, { upTo: 8 }, { number: 9 }, { upTo: 1_000 }])
-  void Promise.all(requote())
-  first.answer({ answers: [placed, { count: 1 }, placed, { count: 1 }] })
-  expect(listNumbers(await next())).toEqual([10, undefined, 11, undefined])
+  expect(first.body.requests).toMatchObject([{ number: 8 }, { upTo: 1_000 }])
+  first.answer({ answers: [placed, { count: 1 }] })
+  expect(listNumbers(await next())).toEqual([9])
 })
 
-it('CLIENT26 an order takes no number beyond a cancellation that was narrowed to its own', async () => {
+it('CLIENT26 an order takes no number beyond a cancellation that has had its turn', async () => {
   const { cancelAll, http, next, tell } = open()
   const told = tell(placeOrder(http, order))
-  void Promise.all([cancelAll(), placeOrder(http, order)])
+  void cancelAll(8)
   ;(await next()).answer({ numbers: [7] })
-  for (const numbers of [
-    [8, undefined, 9],
-    [8, undefined],
-  ]) {
-    const request = await next()
-    expect(listNumbers(request)).toEqual(numbers)
-    request.answer(problem('overloaded', 503), 503)
-  }
+
+  const merged = await next()
+  expect(listNumbers(merged)).toEqual([8, undefined])
+  merged.answer(problem('overloaded', 503), 503)
   ;(await next()).answer(taken, 422)
   expect(await told).toBe(taken.code)
 })
@@ -263,17 +215,6 @@ it.each([problem('rate_limited', 429), problem('overloaded', 503)])(
     expect([await old, await later]).toEqual(['not_placed', [placed, { count: 1 }]])
   },
 )
-
-it('CLIENT27 a narrowed cancellation still covers an order that the network may deliver late', async () => {
-  const { cancelAll, http, next, sell } = open()
-  const lost = sell(10)
-  ;(await next()).lose()
-  await lost
-
-  void Promise.all([placeOrder(http, order), cancelAll(), placeOrder(http, order)])
-  ;(await next()).answer({ numbers: [7] })
-  expect((await next()).body.requests).toMatchObject([{ number: 8 }, { upTo: 10 }])
-})
 
 it('CLIENT27 an order whose retry is turned away is not reported as refused', async () => {
   const { http, next, sell, tell } = open()

@@ -16,13 +16,13 @@ import { ClientError, ProblemError } from '../errors.ts'
 import type { SendOptions } from '../http/http-requester.ts'
 import type { Clock } from '../ports.ts'
 import type { OrderRequest } from '../session-types.ts'
-import { findUsedTo, isOrder, narrowCancellations } from './covering-cancellations.ts'
 import { buildBody, explainMissingBook, mergeBodies, pickResult } from './merged-posts.ts'
 import {
   countMergeable,
   findMarket,
   findReach,
   findTradingSession,
+  isCancellation,
   listEntries,
   listShares,
   placesOrders,
@@ -54,9 +54,7 @@ export interface PostQueuesOptions {
     options: SendOptions,
   ) => Promise<object>
   /** Reads the highest number that each of the trader's sessions has used. */
-  readonly readNumbers: (
-    marketId: string,
-  ) => Promise<Pick<AccountBody, 'numbers'> & { readonly isPossiblyStale: boolean }>
+  readonly readNumbers: (marketId: string) => Promise<AccountBody['numbers']>
 }
 
 interface Call extends Post {
@@ -70,8 +68,6 @@ interface Call extends Post {
   hasHadTurn: boolean
   isInFlight: boolean
   isOverdue: boolean
-  /** Whether it may carry `Idempotency-Age`. The exchange then repeats a refusal of its number, however old that is. */
-  isRetry: boolean
   /** When an attempt that may have taken effect was sent, by the monotonic clock. */
   doubtedMs: number | undefined
 }
@@ -83,12 +79,6 @@ interface Queue {
   batchMax: number
 }
 
-/** The highest number that a session has used. One that may be out of date can number an order, but not narrow a cancellation. */
-interface LastNumber {
-  readonly usedTo: number
-  readonly isPossiblyStale: boolean
-}
-
 /** The most numbers that one order tries. */
 const numbersMax = 10
 /** The refusals of a whole batch that a smaller one may escape: the server is full, or one request is malformed. */
@@ -98,8 +88,6 @@ const isTooMuch = (error: unknown): boolean =>
 export class PostQueues {
   readonly #options: PostQueuesOptions
   readonly #queues = new Map<string, Queue>()
-  /** Each session's highest number in an attempt without a response. The network can still deliver that order. */
-  readonly #doubtedTo = new Map<string, number>()
 
   constructor(options: PostQueuesOptions) {
     this.#options = options
@@ -127,7 +115,6 @@ export class PostQueues {
         hasHadTurn: false,
         isInFlight: false,
         isOverdue: false,
-        isRetry: post.options.headers !== undefined,
         doubtedMs: undefined,
       }
       const cancelTimeout = clock.setTimer(timeoutMs, () => {
@@ -142,16 +129,16 @@ export class PostQueues {
 
   async #run(key: string, queue: Queue): Promise<void> {
     this.#queues.set(key, queue)
-    let last: LastNumber | undefined
+    /** The highest number that the session has used, while that is known. */
+    let last: number | undefined
     while (queue.calls.size > 0) {
       if (last === undefined && listOldest(queue).some(({ needsNumber }) => needsNumber)) {
         last = await this.#readLastNumber(queue)
         continue
       }
 
-      const calls = takeTurn(queue, last, this.#doubtedTo.get(key))
-      const usedTo = await this.#send(queue, calls)
-      last = usedTo === undefined ? undefined : { usedTo, isPossiblyStale: false }
+      const calls = takeTurn(queue, last)
+      last = await this.#send(queue, calls)
 
       for (const call of calls.filter((one) => queue.calls.has(one))) {
         call.isInFlight = false
@@ -162,11 +149,11 @@ export class PostQueues {
   }
 
   /** If the read fails, this ends the calls that need a number. */
-  async #readLastNumber(queue: Queue): Promise<LastNumber | undefined> {
+  async #readLastNumber(queue: Queue): Promise<number | undefined> {
     const [{ request }] = queue.calls as Iterable<Call> as [Call]
     try {
-      const { isPossiblyStale, numbers } = await this.#options.readNumbers(findMarket(request))
-      return { usedTo: numbers[request.session ?? 0] ?? 0, isPossiblyStale }
+      const numbers = await this.#options.readNumbers(findMarket(request))
+      return numbers[request.session ?? 0] ?? 0
     } catch (error) {
       for (const call of queue.calls)
         if (error instanceof ClientError) dropOrder(call, error.message)
@@ -178,7 +165,6 @@ export class PostQueues {
   /** Ends each call, or leaves it at the head of the queue for another attempt. Returns the result of `findUsedTo`. */
   async #send(queue: Queue, calls: readonly Call[]): Promise<number | undefined> {
     let results: readonly unknown[]
-    let isRefusedWhole = false
     try {
       results = await this.#post(calls)
       queue.batchMax = Math.min(ordersPerBatchMax, 2 * queue.batchMax)
@@ -195,24 +181,21 @@ export class PostQueues {
         if (error.code !== 'outcome_unknown') await Promise.all(calls.map((call) => awaitRetry(call, error)))
         return undefined
       }
-      isRefusedWhole = calls.length > 1
       results = calls.map((call) => explainFailure(error, call))
     }
 
-    const mayBeResent = calls.some(({ doubtedMs, isRetry }) => doubtedMs !== undefined || isRetry)
     for (const [at, call] of calls.entries()) {
       call.needsNumber = mayTakeNextNumber(call, results[at], queue)
       if (call.needsNumber) call.doubtedMs = undefined
       else call.settle(results[at])
     }
-    return findUsedTo(calls, results, mayBeResent || isRefusedWhole)
+    return findUsedTo(calls, results)
   }
 
   /** Returns each call's response or error. Rejects if the request has failed as a whole. */
   async #post(calls: readonly Call[]): Promise<readonly unknown[]> {
     const { clock, post, timeoutMs } = this.#options
     const [{ key, options, path, request }] = calls as [Call]
-    const session = findTradingSession(request)
     const nowMs = clock.monotonicMs()
     const isResent = (): boolean => calls.some(({ doubtedMs }) => doubtedMs !== undefined)
     const firstMs = Math.min(...calls.map(({ doubtedMs = nowMs }) => doubtedMs))
@@ -223,15 +206,11 @@ export class PostQueues {
       onDoubt: () => {
         for (const call of calls) {
           call.doubtedMs ??= nowMs
-          this.#doubtedTo.set(session, findHighest(call.request, this.#doubtedTo.get(session)))
           call.options.onDoubt?.()
         }
         stopIfTooOld(calls, clock.monotonicMs() - 2 * timeoutMs)
       },
-      onAttempt(isRetry) {
-        stopIfTooOld(calls, clock.monotonicMs() - 2 * timeoutMs)
-        for (const call of calls) call.isRetry ||= isRetry
-      },
+      onAttempt: () => stopIfTooOld(calls, clock.monotonicMs() - 2 * timeoutMs),
     }
     if (calls.length === 1) return [await post(path, buildBody(request), key, shared)]
 
@@ -299,23 +278,30 @@ function listOldest({ batchMax, calls }: Queue): readonly Call[] {
 }
 
 /** The highest number that a request's orders use, or `least` if that is higher. */
-function findHighest(request: OrderRequest, least = 0): number {
-  const numbers = listEntries(request).filter(isOrder).map(findReach)
-  return Math.max(least, ...numbers.filter(Number.isSafeInteger))
+function findHighest(request: OrderRequest, least: number): number {
+  const orders = listEntries(request).filter((entry) => !isCancellation(entry))
+  return Math.max(least, ...orders.map(findReach).filter(Number.isSafeInteger))
 }
 
-/** Chooses the calls of the next request. With `last`, it numbers the orders that need it, and narrows the cancellations. */
-function takeTurn(queue: Queue, last: LastNumber | undefined, doubtedTo = 0): readonly Call[] {
+/** The session's highest number after a request, if the exchange has accepted one of its orders as new. It saves a read. */
+function findUsedTo(sent: readonly Call[], results: readonly unknown[]): number | undefined {
+  const answers = (results as readonly object[]).flatMap((result) =>
+    'answers' in result ? (result.answers as readonly object[]) : [result],
+  )
+  const hasNewOrder = answers.some((answer) => 'orderId' in answer && !('repeated' in answer))
+  return hasNewOrder ? sent.reduce((highest, { request }) => findHighest(request, highest), 0) : undefined
+}
+
+/** Chooses the calls of the next request, and gives the orders that need a number those after `last`. */
+function takeTurn(queue: Queue, last = 0): readonly Call[] {
   const oldest = listOldest(queue)
-  let highest = last?.usedTo ?? 0
-  const drafts = oldest.map(({ needsNumber, request }) => {
+  let highest = last
+  const requests = oldest.map(({ needsNumber, request }) => {
     const numbered = needsNumber ? { ...request, number: highest + 1 } : request
     highest = findHighest(numbered, highest)
-    return { request: numbered }
+    return numbered
   })
-  if (last && !last.isPossiblyStale) narrowCancellations(drafts, Math.max(last.usedTo, doubtedTo))
 
-  const requests = drafts.map(({ request }) => request)
   const calls = oldest.slice(0, countMergeable(requests, queue.batchMax, bodyBytesMax))
   for (const [at, call] of calls.entries()) {
     call.request = requests[at] as OrderRequest
@@ -332,7 +318,7 @@ function takeTurn(queue: Queue, last: LastNumber | undefined, doubtedTo = 0): re
 
 /**
  * Another client of the trader has used the order's number. It may try the next, unless a later cancel-all has had its turn.
- * That cancellation has passed, or was narrowed to the old number.
+ * The order would then rest behind the cancellation that was meant to cover it.
  */
 function mayTakeNextNumber(call: Call, result: unknown, queue: Queue): boolean {
   const isTaken = result instanceof ProblemError && result.code === 'duplicate_request_differs'

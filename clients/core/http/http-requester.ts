@@ -107,8 +107,8 @@ export interface SendOptions {
   readonly isAnonymous?: true
   /** Called when an attempt at a write may have taken effect without its response, so that a retry can find its own work. It stops the retries by throwing. */
   readonly onDoubt?: () => void
-  /** Called just before each attempt at a write, which it stops by throwing. A retry carries `Idempotency-Age`. */
-  readonly onAttempt?: (isRetry: boolean) => void
+  /** Called just before each attempt at a write, which it stops by throwing. */
+  readonly onAttempt?: () => void
 }
 
 interface Content extends SendOptions {
@@ -265,7 +265,7 @@ export class HttpRequester extends Opaque {
     const sentMs = clock.monotonicMs()
 
     for (let request = first; ; request = this.#withAge(first, sentMs)) {
-      write?.onAttempt?.(request !== first)
+      write?.onAttempt?.()
       const base = this.#base
       let cause: unknown
       const received = await this.#ask(path, request, sentMs, write?.onDoubt).catch((error: unknown) => {

@@ -11,7 +11,6 @@ import type {
   OrderAnswer,
   OrdersBody,
 } from '../../../protocol/exchange/exchange-answers.ts'
-import { staleHeader } from '../../../protocol/http/consistency.ts'
 import type {
   AuctionsBody,
   BidsBody,
@@ -139,8 +138,7 @@ export class HouseHttp extends HttpRequester {
       post: (...request) => super.send('POST', ...request),
       readNumbers: async (market) => {
         const received = await this.exchange('GET', fillPath('/accounts/:market?limit=1', { market }))
-        const { numbers } = answerOf<AccountBody>(received)
-        return { numbers, isPossiblyStale: Boolean(received.response.headers.get(staleHeader)) }
+        return answerOf<AccountBody>(received).numbers
       },
     })
   }

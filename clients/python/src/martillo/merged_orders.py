@@ -18,19 +18,6 @@ ORDER_TYPES = {
 ENTRIES_MAX = 100
 # A body may have 64 KiB. The rest is for the batch's own fields.
 ENTRY_BYTES_MAX = 60 * 1024
-# The exchange gives these refusals only to an order whose number is new.
-JUDGEMENTS = {
-    "account_suspended",
-    "book_not_open",
-    "funds_insufficient",
-    "limit_exceeded",
-    "not_filled",
-    "order_not_found",
-    "price_invalid",
-    "price_outside_band",
-    "quantity_invalid",
-    "would_take",
-}
 
 Body = dict[str, Any]
 
@@ -81,41 +68,6 @@ def count_mergeable(waiting: Iterable[list[Body]], entries_max: int) -> int:
         highest = max(highest, *map(_find_reach, entries))
         count += 1
     return max(1, count)
-
-
-def find_used_to(sent: list[Body], answers: list[Body], *, may_repeat_refusals: bool) -> int | None:
-    """A number that the session has not passed. It is known only if the exchange has just judged an order as new.
-
-    With `may_repeat_refusals`, a refusal may be that of an earlier attempt, and so proves nothing.
-    """
-
-    def is_new(answer: Body) -> bool:
-        if "code" in answer:
-            return not may_repeat_refusals and answer["code"] in JUDGEMENTS
-        return "orderId" in answer and "repeated" not in answer
-
-    if not any(is_new(answer) for entry, answer in zip(sent, answers) if not _is_cancellation(entry)):
-        return None
-    return find_highest(sent)
-
-
-def find_highest(entries: list[Body]) -> int:
-    """The highest number that the orders among the entries use, or 0."""
-    return int(max((entry["number"] for entry in entries if not _is_cancellation(entry)), default=0))
-
-
-def narrow_cancellations(waiting: list[Body], used_to: int) -> None:
-    """Lowers the `upTo` of each cancel-all that an order follows to the highest number before it.
-
-    It then cancels the same orders, and may share a batch with the later ones.
-    """
-    orders_left = sum(not _is_cancellation(entry) for entry in waiting)
-    for entry in waiting:
-        if not _is_cancellation(entry):
-            used_to = max(used_to, entry["number"])
-            orders_left -= 1
-        elif entry["type"] == "cancel_orders" and orders_left > 0:
-            entry["upTo"] = min(entry["upTo"], used_to)
 
 
 def build_body(path: str, body: Body) -> Body:

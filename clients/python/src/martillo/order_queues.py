@@ -10,7 +10,7 @@ import asyncio
 import re
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
-from itertools import islice, takewhile
+from itertools import islice
 from typing import Any
 
 from .bids import ClientError
@@ -19,11 +19,8 @@ from .merged_orders import (
     Body,
     build_body,
     count_mergeable,
-    find_highest,
     find_trading_session,
-    find_used_to,
     list_entries,
-    narrow_cancellations,
     places_orders,
 )
 from .problems import ProblemError
@@ -42,8 +39,6 @@ class _Call:
     too_old_ms: float
     is_in_flight: bool = False
     is_overdue: bool = False
-    # It has carried `Idempotency-Age`. The exchange then repeats a refusal of its number, however old that is.
-    is_retry: bool = False
     # When an attempt that may have taken effect was sent.
     doubted_ms: float | None = None
 
@@ -91,8 +86,6 @@ class Turn:
     def note_retry(self) -> None:
         """Call just before each retry. Raises if it could place an old order."""
         self._stop_if_too_old()
-        for call in self._calls:
-            call.is_retry = True
 
     def _stop_if_too_old(self) -> None:
         # A call whose caller has given up has no timer that would make it overdue.
@@ -109,8 +102,6 @@ class OrderQueues:
         self._post = post
         self._timeout_s = timeout_s
         self._queues: dict[tuple[object, ...], _Queue] = {}
-        # Each session's highest number in an attempt without a response. The network can still deliver that order.
-        self._doubted_to: dict[tuple[str, str], int] = {}
 
     async def add(self, path: str, body: Body, headers: dict[str, str], *, may_merge: bool) -> Any:
         """Returns the request's own response. Cancelling the caller does not stop a request that is in flight."""
@@ -147,8 +138,6 @@ class OrderQueues:
 
     async def _send(self, queue: _Queue, calls: list[_Call]) -> None:
         """Ends each call, or leaves it at the head of the queue for another attempt."""
-        session = find_trading_session(calls[0].body)
-        is_refused_whole = False
         try:
             results = await self._post_together(calls)
             queue.entries_max = min(ENTRIES_MAX, 2 * queue.entries_max)
@@ -162,20 +151,10 @@ class OrderQueues:
                     _drop_order(call, "an earlier request got no response")
             if isinstance(error, _TooOld):
                 return
-            is_refused_whole = len(calls) > 1
             results = [_explain(error, call) for call in calls]
-        finally:
-            if doubted := [entry for call in calls if call.doubted_ms is not None for entry in call.entries]:
-                self._doubted_to[session] = max(self._doubted_to.get(session, 0), find_highest(doubted))
 
         for call, result in zip(calls, results):
             _settle(call, result)
-
-        sent = [entry for call in calls for entry in call.entries]
-        is_resent = any(call.doubted_ms is not None or call.is_retry for call in calls)
-        used_to = find_used_to(sent, _list_answers(results), may_repeat_refusals=is_resent or is_refused_whole)
-        if used_to is not None:
-            _narrow_waiting(queue, max(used_to, self._doubted_to.get(session, 0)))
 
     async def _post_together(self, calls: list[_Call]) -> list[Any]:
         """Returns each call's response or error. Raises if the request has failed as a whole."""
@@ -200,26 +179,6 @@ def _take_turn(queue: _Queue) -> list[_Call]:
     for call in calls:
         call.is_in_flight = True
     return calls
-
-
-def _list_answers(results: list[Any]) -> list[Body]:
-    """The results of several calls, as the answers of one batch."""
-    bodies = ({"code": getattr(one, "code", None)} if isinstance(one, Exception) else one for one in results)
-    return [answer for body in bodies for answer in body.get("answers", [body])]
-
-
-def _narrow_waiting(queue: _Queue, used_to: int) -> None:
-    """Narrows the cancellations of the oldest calls, up to the first whose numbers are not known."""
-    waiting = (call for call in queue.calls if not call.result.done())
-    calls = list(takewhile(lambda call: call.entries, islice(waiting, ENTRIES_MAX)))
-    narrow_cancellations([entry for call in calls for entry in call.entries], used_to)
-
-    # A call may still go alone, after a refusal has halved its batch.
-    for call in calls:
-        if call.path == "/orders/cancel-all":
-            call.body["upTo"] = call.entries[0]["upTo"]
-        elif call.path == "/orders/batch":
-            call.body["requests"] = call.entries
 
 
 def _is_too_much(error: Exception) -> bool:
