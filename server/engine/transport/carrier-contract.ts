@@ -510,6 +510,29 @@ export function carrierContract(openEdge: OpenEdge): void {
       await eventually(() => received.endsWith('fine'))
       socket.destroy()
     })
+
+    test.for([
+      'POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\n\r\nhello',
+      'GET / HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer a\r\n\r\n',
+    ])('EDGE24 a client that closes its side after its request gets its response: %j', async (sent) => {
+      const { edge } = await open({
+        http: async (exchange) => {
+          if (exchange.request.method === 'POST') await exchange.readBody(1000, 5000)
+          // The client's end arrives before the response to a later connection does.
+          if (exchange.request.path === '/')
+            await raw(edge.port, 'GET /later HTTP/1.1\r\nHost: x\r\n\r\n', 'fine')
+          return ok
+        },
+      })
+      const socket = connect({ port: edge.port, host: '127.0.0.1', allowHalfOpen: true }).end(sent)
+      expect(await readText(socket)).toMatch(/^HTTP\/1\.1 200 .*fine$/s)
+    })
+
+    test('EDGE24 a waiting anonymous read loses its connection when its client has hung up', async () => {
+      const { edge } = await open({ http: () => new Promise(() => undefined) })
+      const socket = connect({ port: edge.port, host: '127.0.0.1', allowHalfOpen: true })
+      expect(await readText(socket.end('GET / HTTP/1.1\r\nHost: x\r\n\r\n'))).toBe('')
+    })
   })
 
   describe('answers', () => {

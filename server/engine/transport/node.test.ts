@@ -1,15 +1,67 @@
 import { describe, expect, test } from 'vitest'
+import { ManualClock } from '../../../lib/runtime/clock.ts'
 import { frameOf, opcodes, RawClient, upgradeRequest } from '../../../tests/support/raw-client.ts'
 import { edgeBench, ok, raw } from '../../testing/edge-bench.ts'
 import { eventually } from '../../testing/test-server.ts'
 import { carrierContract } from './carrier-contract.ts'
 import { fuzzContract } from './fuzz-contract.ts'
 import { openNodeEdge } from './node.ts'
+import { streamIdleMs } from './socket.ts'
 import { socketContract } from './socket-contract.ts'
 
 describe('HTTP', () => carrierContract(openNodeEdge))
 describe('WebSockets', () => socketContract(openNodeEdge))
 describe('the fuzz', () => fuzzContract(openNodeEdge))
+
+describe('a client that stops reading', () => {
+  const open = edgeBench(openNodeEdge)
+  const mebibyte = 2 ** 20
+
+  async function stopReading(bytes: number, requests: number) {
+    const clock = new ManualClock()
+    const body = Buffer.alloc(bytes)
+    const seen = { isClosed: false, responses: 0 }
+    const connections = { opened: () => true, closed: () => void (seen.isClosed = true) }
+    const http = (): typeof ok => {
+      seen.responses += 1
+      return { ...ok, body }
+    }
+    const { url } = await open({ http }, { clock, connections })
+
+    const client = await RawClient.open(url)
+    client.pause()
+    client.write('GET / HTTP/1.1\r\nHost: x\r\n\r\n'.repeat(requests))
+    await eventually(() => seen.responses > 0)
+    return { client, clock, seen }
+  }
+
+  test.for([
+    [32 * mebibyte, 1],
+    [60_000, 250],
+  ] as const)('EDGE15 is dropped, with responses of %i bytes', async ([bytes, requests]) => {
+    const { client, clock, seen } = await stopReading(bytes, requests)
+    await eventually(() => {
+      clock.advance(streamIdleMs)
+      return seen.isClosed
+    })
+    client.destroy()
+  })
+
+  test('EDGE15 gets its whole response if each pause is shorter than the limit', async () => {
+    const { client, clock } = await stopReading(48 * mebibyte, 1)
+    for (const mebibytes of [16, 32, 48]) {
+      clock.advance(0.9 * streamIdleMs)
+      const hasRead = (): boolean => client.socket.bytesRead > mebibytes * mebibyte
+      client.socket.on('data', function pauseThere() {
+        if (hasRead()) client.socket.off('data', pauseThere).pause()
+      })
+      client.resume()
+      await eventually(hasRead)
+    }
+    expect(client.isClosed).toBe(false)
+    client.destroy()
+  })
+})
 
 describe('what uWebSockets.js does not do', () => {
   const open = edgeBench(openNodeEdge)

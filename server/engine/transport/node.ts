@@ -12,7 +12,7 @@
 import { createServer, type IncomingMessage, type Server, ServerResponse } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
 import type { AddressInfo, Socket } from 'node:net'
-import { type Duplex, pipeline, Readable } from 'node:stream'
+import { type Duplex, Readable } from 'node:stream'
 import type { Server as TlsServer } from 'node:tls'
 import { WebSocketServer } from 'ws'
 import { assert } from '../../../lib/runtime/assert.ts'
@@ -23,6 +23,7 @@ import { carrierProblem, internalProblem, problemOfParser } from './carrier-prob
 import { isMisframed } from './framing.ts'
 import { Later } from './later.ts'
 import { toListenError } from './listen-error.ts'
+import { sendBody, sendStream } from './node-body.ts'
 import { NodeSocket, type NodeSocketContext, Topics } from './node-socket.ts'
 import {
   type BodyRead,
@@ -32,8 +33,9 @@ import {
   type HttpAnswer,
   type HttpExchange,
   type HttpRequest,
+  hangUpCheckMs,
+  isAnonymousRead,
   type KeptHeader,
-  streamIdleMs,
   type UpgradeDecision,
 } from './socket.ts'
 import type { TlsPair } from './tls-files.ts'
@@ -100,6 +102,19 @@ class NodeExchange implements HttpExchange {
       this.#response = undefined
       this.#onAborted?.()
     })
+    if (isAnonymousRead(this.request)) this.#watchForHangUp(response)
+  }
+
+  /** A client that has left looks like one that has only closed its own side, and still waits for the response. */
+  #watchForHangUp(response: ServerResponse): void {
+    const { socket } = this.#message
+    const onEnd = (): void => {
+      const cancel = this.#clock.setTimer(hangUpCheckMs, () => this.#response?.destroy())
+      response.once('close', cancel)
+    }
+    if (socket.readableEnded) onEnd()
+    socket.once('end', onEnd)
+    response.once('close', () => socket.off('end', onEnd))
   }
 
   readBody(bytesMax: number, deadlineMs: number, grantMs?: () => number): Promise<BodyRead> {
@@ -132,9 +147,7 @@ class NodeExchange implements HttpExchange {
     if (response === undefined || response.destroyed) return void stream?.destroy()
     if (stream !== undefined) {
       // No `Connection: close` here: some clients would then take a dropped connection for the end of the body.
-      response.setTimeout(streamIdleMs, () => response.destroy())
-      // A failure on either side destroys the other.
-      pipeline(stream, response.writeHead(status, headers), () => undefined)
+      sendStream(response.writeHead(status, headers), stream, this.#clock)
       return
     }
     const isBare = status === 204 || status === 304
@@ -142,7 +155,7 @@ class NodeExchange implements HttpExchange {
     const isClosing = isLast || (hasBody(this.#message) && !this.#message.complete)
     if (isClosing) response.shouldKeepAlive = false
     response.writeHead(status, isBare ? headers : { ...headers, 'Content-Length': Buffer.byteLength(body) })
-    response.end(isBare || this.request.method === 'HEAD' ? undefined : body)
+    sendBody(response, isBare || this.request.method === 'HEAD' ? '' : body, this.#clock)
     if (!isClosing) return
     // A connection that is destroyed while its client still sends is reset, and the client seldom reads why.
     const { socket } = this.#message
@@ -219,6 +232,11 @@ class NodeEdge<SocketSession> implements Edge {
             handshakeTimeout: headTimeoutMs,
           })
     server.maxHeadersCount = 0
+    // A client may close its side after its request. Node's types lack this property.
+    Object.assign(server, { httpAllowHalfOpen: true })
+    server.on('secureConnection', (socket: Socket) => {
+      socket.allowHalfOpen = true
+    })
     const answer = (message: IncomingMessage, response: ServerResponse, options?: AnswerOptions): void =>
       this.#inTurn(message.socket, () => this.#answer(message, response, options))
     server.on('connection', (socket) => {

@@ -94,8 +94,15 @@ export interface HttpAnswer {
   readonly isLast?: boolean
 }
 
-/** A streamed response whose client makes no room for this long is dropped. */
+/** A response whose client makes no room for this long is dropped. */
 export const streamIdleMs = 120_000
+
+/** A waiting anonymous read is dropped this long after its client has hung up. */
+export const hangUpCheckMs = 1_000
+
+/** Anybody can send such a read, so it must not keep the connection of a client that may have left. */
+export const isAnonymousRead = (request: HttpRequest): boolean =>
+  request.method === 'GET' && !request.has('authorization')
 
 export type BodyRead =
   | { readonly ok: true; readonly bytes: Uint8Array }

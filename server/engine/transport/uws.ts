@@ -28,7 +28,7 @@ import type {
   HttpRequest,
   Socket,
 } from './socket.ts'
-import { keptHeaders, ListenError } from './socket.ts'
+import { hangUpCheckMs, isAnonymousRead, keptHeaders, ListenError } from './socket.ts'
 import type { TlsPair } from './tls-files.ts'
 import type {
   Native,
@@ -154,8 +154,6 @@ function guard<SocketSession>(
 const addressText = new TextDecoder()
 const kept: ReadonlySet<string> = new Set(keptHeaders)
 const framingHeaders = ['content-length', 'transfer-encoding'] as const
-/** How often the connection of a waiting anonymous read is checked for a hang-up. */
-const hangUpCheckMs = 1_000
 
 /** One HTTP request and its response. `request` is a copy, because the native request is invalid once the handler returns. */
 class NativeExchange<SocketSession> implements HttpExchange {
@@ -221,7 +219,7 @@ class NativeExchange<SocketSession> implements HttpExchange {
     // Without this handler uWebSockets.js ends the connection after 10 s.
     response.onWritable(() => true)
     response.pause()
-    if (this.request.method === 'GET' && !this.request.has('authorization')) this.#watchForHangUp()
+    if (isAnonymousRead(this.request)) this.#watchForHangUp()
   }
 
   /** A paused connection does not report that its client has left, so it is read for one iteration now and then. */
