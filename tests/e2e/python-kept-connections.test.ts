@@ -94,6 +94,30 @@ asyncio.run(main())`)
   },
 )
 
+test.runIf(here)('CLIENT50 Python copies what is safe to repeat, unless its response has begun', async () => {
+  const seen: string[] = []
+  const held: ServerResponse[] = []
+  const port = await serve(({ method, url }, response) => {
+    const isCopy = seen.includes(`${method} ${url}`)
+    seen.push(`${method} ${url}`)
+    if (isCopy) response.end('"copy"')
+    else if (url === '/download' || url === '/mail/test') held.push(response)
+    else if (url === '/release') for (const one of [...held, response]) one.end('"first"')
+    if (url === '/download') response.flushHeaders()
+  })
+
+  const lines = await run(`
+async def main():
+    house = House("http://127.0.0.1:${port}")
+    held = asyncio.gather(house.get("/download"), house.post("/mail/test", {}))
+    print(await house.get("/read"), await house.post("/sales", {}))
+    await house.get("/release")
+    print(*await held)
+asyncio.run(main())`)
+  expect(lines).toEqual(['copy copy', 'first first'])
+  expect(seen).toHaveLength(7)
+})
+
 test.runIf(here && hasOpenssl)('CLIENT14 Python reads a renewed certificate file again', async () => {
   const folder = temporaryFolder()
   onTestFinished(() => removeFolder(folder))

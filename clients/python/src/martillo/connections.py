@@ -12,11 +12,13 @@ from collections.abc import Mapping
 from functools import lru_cache
 from http.client import HTTPException
 from typing import Any, NamedTuple
-from urllib.parse import unquote_to_bytes, urljoin, urlsplit
-from urllib.request import Request, getproxies, proxy_bypass
+from urllib.parse import urljoin, urlsplit
+from urllib.request import Request
 
 import urllib3
 from urllib3.util.ssl_ import create_urllib3_context
+
+from .proxies import find_proxy
 
 # Further concurrent requests to one server open connections that are not kept.
 KEPT_CONNECTIONS_MAX = 64
@@ -26,6 +28,7 @@ POOLS_MAX = 32
 SILENT_S_MAX = 1
 # Even while some are busy, a router forgets the others after a few idle minutes.
 KEPT_S_MAX = 60
+REDIRECTS = urllib3.BaseHTTPResponse.REDIRECT_STATUSES
 REDIRECTS_MAX = 10
 
 # The callers decide what is sent again, because only they know whether that is safe.
@@ -41,21 +44,28 @@ class Response(NamedTuple):
     headers: Mapping[str, str]
 
 
+class WatchedRequest(Request):
+    """Tells another thread that its response has begun, so that a long download is not taken for silence."""
+
+    is_answered = False
+
+
 def send(request: Request, timeout_s: float, *, is_repeatable: bool) -> Response:
     """Blocks until the whole response has arrived. Raises `OSError` or `HTTPException` if it does not.
 
     A server may close an idle connection just as a request leaves on it. So a request that cannot be sent again only
     takes a connection that was opened within the same second, which no server closes yet.
     """
-    response = _send_once(request, timeout_s, is_repeatable)
+    first = request
+    response = _send_once(request, timeout_s, is_repeatable, first)
     for _ in range(REDIRECTS_MAX):
-        location = request.get_method() == "GET" and response.get_redirect_location()
+        location = request.get_method() == "GET" and response.status in REDIRECTS and response.headers.get("Location")
         redirected = location and _redirect(request, location)
         if not redirected:
             break
         request = redirected
-        response = _send_once(request, timeout_s, is_repeatable)
-    return Response(response.status, response.data, response.headers)
+        response = _send_once(request, timeout_s, is_repeatable, first)
+    return response
 
 
 def _redirect(request: Request, location: str) -> Request | None:
@@ -75,14 +85,17 @@ def _redirect(request: Request, location: str) -> Request | None:
     return redirected
 
 
-def _send_once(request: Request, timeout_s: float, is_repeatable: bool) -> urllib3.BaseHTTPResponse:
+def _send_once(request: Request, timeout_s: float, is_repeatable: bool, watched: Request) -> Response:
     """Each server has its own proxy and certificates, so urllib3 must not follow a redirect with those of this one."""
     key = (request.type, request.host)
     try:
         pool = _find_trusted_pool(*key) if is_repeatable else _find_recent_pool(*key, int(time.monotonic()))
         response = pool.open(request, timeout_s)
+        if isinstance(watched, WatchedRequest) and response.status not in REDIRECTS:
+            watched.is_answered = True
+        body = response.read()
         pool.heard_at_s = time.time()
-        return response
+        return Response(response.status, body, response.headers)
     except urllib3.exceptions.HTTPError as error:
         # The other connections have probably broken too, and a retry must not take one of them.
         forget_connections()
@@ -108,6 +121,7 @@ class _Pool:
             "timeout": timeout_s,
             "retries": _NO_RETRIES,
             "redirect": False,
+            "preload_content": False,
         }
         if self._direct is None:
             return self._manager.urlopen(method, request.full_url, **options)
@@ -121,17 +135,13 @@ def _create_manager(scheme: str, host: str) -> urllib3.PoolManager:
         versions = tuple((path, os.stat(path).st_mtime_ns) for path in (paths.cafile, paths.capath) if path)
         options["ssl_context"] = _load_certificates(versions)
 
-    proxy = getproxies().get(scheme)
-    if proxy is None or proxy_bypass(host):
+    proxy = find_proxy(scheme, host)
+    if proxy is None:
         return urllib3.PoolManager(**options)
 
-    address = urlsplit(proxy if "://" in proxy else f"http://{proxy}")
-    login, _, proxy_host = address.netloc.rpartition("@")
     # urllib3 would spell the login in Latin-1, but urllib spells it in UTF-8.
-    headers = {"Proxy-Authorization": f"Basic {b64encode(unquote_to_bytes(login)).decode()}"} if login else {}
-    # urllib asks for a tunnel without TLS, so many settings call a plain proxy "https://".
-    proxy_scheme = "http" if scheme == address.scheme == "https" else address.scheme
-    return urllib3.ProxyManager(f"{proxy_scheme}://{proxy_host}", proxy_headers=headers, **options)
+    headers = {"Proxy-Authorization": f"Basic {b64encode(proxy.login).decode()}"} if proxy.login else {}
+    return urllib3.ProxyManager(f"{proxy.scheme}://{proxy.host}", proxy_headers=headers, **options)
 
 
 def _find_trusted_pool(scheme: str, host: str) -> _Pool:

@@ -6,9 +6,7 @@ that is better off than its own. Source: docs/internals/spec.md CLIENT60.
 
 import asyncio
 import json
-import threading
-from collections.abc import Awaitable, Callable, Sequence
-from concurrent.futures import Future
+from collections.abc import Awaitable, Sequence
 from enum import IntEnum
 from http.client import HTTPException
 from urllib.request import Request
@@ -16,6 +14,7 @@ from urllib.request import Request
 from .addresses import Addresses
 from .bids import OVERDUE_S
 from .connections import send
+from .threads import run_detached
 
 OWN_TIMEOUT_S = 2.0
 OTHER_TIMEOUT_S = 5.0
@@ -95,18 +94,3 @@ def _read_health(url: str, timeout_s: float) -> Health:
     if body.get("status") != "ready":
         return Health.SILENT
     return Health.UNREADY if "Cut-Off" in headers else Health.READY
-
-
-def run_detached[Result](call: Callable[[], Result]) -> asyncio.Future[Result]:
-    """Uses a daemon thread, so that a request that hangs on a frozen server does not keep the program from exiting."""
-    result: Future[Result] = Future()
-    result.set_running_or_notify_cancel()
-
-    def run() -> None:
-        try:
-            result.set_result(call())
-        except Exception as error:  # noqa: BLE001 (raised again by whoever awaits the result)
-            result.set_exception(error)
-
-    threading.Thread(target=run, daemon=True).start()
-    return asyncio.wrap_future(result)

@@ -4,10 +4,12 @@ import asyncio
 import json
 import re
 from collections.abc import Callable
+from urllib.parse import quote_from_bytes, urlsplit
 
 import websockets
 
 from .codes import CLOSE_CODES
+from .proxies import find_proxy
 from .watches import Frame
 
 SUBPROTOCOL = "martillo.v1.json"
@@ -17,6 +19,13 @@ BROKEN = ("connection_lost", "soon")
 # The close codes of a client that leaves on purpose, and of one that gives up a socket but still wants a connection.
 DONE = 1000
 ABANDONED = 4000
+
+
+class _ConnectWithoutRedirects(websockets.connect):
+    """The token travels as a subprotocol, which the library would take along to any host."""
+
+    def process_redirect(self, exc: Exception) -> Exception:
+        return exc
 
 
 class Line:
@@ -58,16 +67,19 @@ class Line:
     async def _run(self, token: str | None) -> None:
         offered = [SUBPROTOCOL, *([] if token is None else [f"bearer.{token}"])]
         try:
-            socket = await websockets.connect(
+            socket = await _ConnectWithoutRedirects(
                 self.socket_url,
+                proxy=_find_proxy_url(self.socket_url),
                 subprotocols=[websockets.Subprotocol(name) for name in offered],
                 open_timeout=None,
                 ping_interval=None,
                 close_timeout=1,
                 max_size=MESSAGE_BYTES_MAX,
             )
-        except (OSError, websockets.WebSocketException) as error:
-            self.failure = error
+        except (OSError, ValueError, websockets.WebSocketException) as error:
+            # The library's message about a proxy has its password.
+            is_about_proxy = isinstance(error, websockets.InvalidProxy)
+            self.failure = OSError("the proxy setting is not valid") if is_about_proxy else error
             self._report_loss(*BROKEN)
             return
 
@@ -104,6 +116,18 @@ class Line:
     def _report_loss(self, reason: str, retry: str) -> None:
         if not self._is_closed:
             self._on_lost(self, reason, retry)
+
+
+def _find_proxy_url(socket_url: str) -> str | None:
+    """Returns the proxy of this server's HTTP requests, in the form that `websockets` accepts."""
+    address = urlsplit(socket_url)
+    proxy = find_proxy("https" if address.scheme == "wss" else "http", address.netloc)
+    if proxy is None:
+        return None
+
+    user, _, password = (quote_from_bytes(part, safe="") for part in proxy.login.partition(b":"))
+    login = f"{user}:{password}@" if proxy.login else ""
+    return f"{proxy.scheme}://{login}{proxy.host}"
 
 
 def _decode(message: str | bytes) -> Frame | None:

@@ -79,19 +79,32 @@ class Turn:
 
     def note_doubt(self) -> None:
         """Call when an attempt may have taken effect without its response. Raises if a retry could place an old order."""
-        for call in self._calls:
-            call.doubted_ms = call.doubted_ms or self._began_ms
+        self._doubt()
         self._stop_if_too_old()
+
+    def allow_copy(self) -> bool:
+        """Call just before a copy joins an overdue attempt. Returns False if the copy could place an old order."""
+        if self._is_too_old():
+            return False
+        self._doubt()
+        return True
 
     def note_retry(self) -> None:
         """Call just before each retry. Raises if it could place an old order."""
         self._stop_if_too_old()
 
+    def _doubt(self) -> None:
+        for call in self._calls:
+            call.doubted_ms = call.doubted_ms or self._began_ms
+
     def _stop_if_too_old(self) -> None:
+        if self._is_too_old():
+            raise _TooOld
+
+    def _is_too_old(self) -> bool:
         # A call whose caller has given up has no timer that would make it overdue.
         ending = (call for call in self._calls if call.is_overdue or call.result.done())
-        if any(call.too_old_ms <= monotonic_ms() and places_orders(call.path, call.body) for call in ending):
-            raise _TooOld
+        return any(call.too_old_ms <= monotonic_ms() and places_orders(call.path, call.body) for call in ending)
 
 
 Post = Callable[[str, Body, dict[str, str], Turn], Awaitable[Any]]
