@@ -116,7 +116,7 @@ export interface ConnectOptions
    * create the session while it renders, and need not close it. Default: false.
    */
   readonly lazy?: boolean
-  /** Default: the platform's. */
+  /** Default: the platform's, or on Node the one from the `ws` package. */
   readonly WebSocket?: WebSocketClass
 }
 

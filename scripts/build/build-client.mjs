@@ -1,6 +1,6 @@
 /**
  * Builds the JavaScript client, for `martillo/client` in dist/ and for the package `martillo-client`: one file for each
- * entry point, and type declarations. The JavaScript imports nothing. The types need `zod`, because the frames' types refer to it.
+ * entry point, and type declarations. The JavaScript imports no package. The types need `zod`, because the frames' types refer to it.
  */
 import { spawnSync } from 'node:child_process'
 import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -19,9 +19,12 @@ export const clientEntries = {
   'live.js': 'clients/core/live-sales.ts',
 }
 
-/** These are only in the server's package, in the folder above the others. */
+/** Takes the place of `index.js` on Node. */
+export const nodeClientFile = 'node-client.js'
+
+/** In the server's package, these are in the folder above the others. */
 const nodeEntries = {
-  'node-client.js': 'clients/node/index.ts',
+  [nodeClientFile]: 'clients/node/index.ts',
   'webhooks.js': 'clients/node/webhooks.ts',
   'test-server.js': 'cmd/test-server.ts',
 }
@@ -65,10 +68,11 @@ export async function buildClient(folder, nodeSources = []) {
     })
   writeTypes(folder, nodeSources)
   copyFileSync(join(root, 'clients/core/README.md'), join(folder, 'README.md'))
-  if (nodeSources.length === 0) return
 
-  for (const [file, input] of Object.entries(nodeEntries))
-    for (const output of listOutputs(file)) await buildForNode(join(folder, '..'), input, output)
+  const isAlone = nodeSources.length === 0
+  const outDir = isAlone ? folder : join(folder, '..')
+  for (const file of isAlone ? [nodeClientFile] : Object.keys(nodeEntries))
+    for (const output of listOutputs(file)) await buildForNode(outDir, nodeEntries[file], output)
 }
 
 /**

@@ -15,7 +15,7 @@ import { TestHouse } from '../../server/testing/test-server.ts'
 import { clientEntries } from './build-client.mjs'
 import { makeClientPackage, packed } from './client-package.ts'
 
-// Inside the project, where the examples find `ws`.
+// Inside the project, where the types find `zod`.
 const folder = mkdtempSync(fileURLToPath(new URL('../../.dist-client-', import.meta.url)))
 const own = join(folder, 'node_modules', 'martillo-client')
 beforeAll(async () => {
@@ -74,8 +74,9 @@ describe('CLIENT30 the package of the client', () => {
     const outcomes = ['open null 100', 'winning', "[ 'A clock' ]", 'A clock']
     for (const [at, code] of examples.entries()) {
       const file = join(folder, 'example.mjs')
-      const providing = "globalThis.WebSocket ??= (await import('ws')).WebSocket\n"
-      writeFileSync(file, providing + code.replace('http://127.0.0.1:8080', house.server.url))
+      // CLIENT82: on Node, the package must bring its own class.
+      const withoutBuiltIn = 'delete globalThis.WebSocket\n'
+      writeFileSync(file, withoutBuiltIn + code.replace('http://127.0.0.1:8080', house.server.url))
       expect(await firstLineOf(file, auctionId)).toBe(outcomes[at])
     }
     await house.close()

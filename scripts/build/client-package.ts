@@ -8,7 +8,7 @@ import { spawnSync } from 'node:child_process'
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { buildClient, clientEntries, nameCommonJs } from './build-client.mjs'
+import { buildClient, clientEntries, nameCommonJs, nodeClientFile } from './build-client.mjs'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 /** TypeScript takes a declaration's module format from its folder, so CommonJS needs a copy. */
@@ -48,7 +48,7 @@ function manifest(): object {
     main: './index.js',
     types: './types/clients/core/index.d.ts',
     exports: {
-      '.': listFormats('./index.js', 'index'),
+      '.': { node: listFormats(`./${nodeClientFile}`, 'index'), ...listFormats('./index.js', 'index') },
       './api': listFormats('./api.js', 'api/index'),
       './billing': listFormats('./billing.js', 'billing/index'),
       './live': listFormats('./live.js', 'live-sales'),
@@ -61,7 +61,7 @@ function manifest(): object {
       },
     },
     files: [
-      ...Object.keys(clientEntries).flatMap((file) => [file, nameCommonJs(file)]),
+      ...[...Object.keys(clientEntries), nodeClientFile].flatMap((file) => [file, nameCommonJs(file)]),
       'types',
       commonJsTypes,
     ],

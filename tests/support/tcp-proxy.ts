@@ -10,6 +10,7 @@ interface Link {
   readonly client: Socket
   readonly target: Socket
   isSelected?: boolean
+  isDead?: boolean
 }
 
 export class TcpProxy {
@@ -24,6 +25,8 @@ export class TcpProxy {
   /** Changes the bytes that go to the target. */
   tamper: ((chunk: Buffer) => Buffer) | undefined
   connections = 0
+  /** The bytes that clients have sent into connections that `kill` has ended. */
+  bytesIntoDead = 0
 
   private constructor(target: Address, selects: Selector) {
     this.#target = target
@@ -63,6 +66,11 @@ export class TcpProxy {
     return droppedBytes
   }
 
+  /** Ends every open connection without a word to either side, as a change of route does. New connections work. */
+  kill(): void {
+    for (const link of this.#links) link.isDead = true
+  }
+
   /** Resets every open connection. */
   cut(): void {
     for (const link of this.#links) destroy(link)
@@ -87,11 +95,13 @@ export class TcpProxy {
     from.on('error', () => from.destroy())
     from.on('close', () => {
       if (to.destroyed) this.#links.delete(link)
+      else if (link.isDead) return
       else if (!this.stuck || link.isSelected === false) to.destroySoon()
     })
     from.on('data', (chunk: Buffer) => {
       link.isSelected ??= this.#selects(chunk)
-      if (this.stuck && link.isSelected) this.#droppedBytes += chunk.length
+      if (link.isDead) this.bytesIntoDead += from === link.client ? chunk.length : 0
+      else if (this.stuck && link.isSelected) this.#droppedBytes += chunk.length
       else to.write(from === link.client ? (this.tamper?.(chunk) ?? chunk) : chunk)
     })
   }

@@ -36,6 +36,8 @@ const bidPatienceMs = 600_000
 const pendingMax = 10_000
 /** A bid without a decision after this long is sent once more, over a new connection. */
 export const overdueMs = 2_000
+/** The slowest line that the server allows for (50 kbit/s). */
+export const slowBytesPerMs = 6.25
 /** The most bids that go to the spare connection together, so that a program cannot double a flood of its own. */
 const copiesMax = 16
 

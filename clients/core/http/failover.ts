@@ -9,7 +9,8 @@
 import { cutOffHeader } from '../../../protocol/http/server-status.ts'
 import { Addresses, toHttpBase } from '../connection/addresses.ts'
 import { Opaque } from '../opaque.ts'
-import type { Clock, Fetch, HttpRequest, Random } from '../ports.ts'
+import type { Clock, Fetch, Random } from '../ports.ts'
+import { forgetConnections, withDispatcher } from './node-connections.ts'
 
 const ownTimeoutMs = 2_000
 /** Another server needs a new connection first. */
@@ -75,6 +76,8 @@ export class Failover extends Opaque {
   }
 
   async #moveIfBetter(): Promise<void> {
+    // A dead connection would make a healthy server look silent.
+    forgetConnections()
     const own = await this.#findBest([this.#url], ownTimeoutMs)
     if (own.health === health.ready) return
     const other = await this.#findBest(this.otherUrls, otherTimeoutMs)
@@ -108,7 +111,8 @@ export class Failover extends Opaque {
   /** Sends no token, and checks the body, because the address may lead to something other than Martillo. */
   async #probe(url: string, signal: unknown): Promise<number> {
     const { fetch } = this.#options
-    const response = await fetch(`${url}/readyz`, { method: 'GET', headers: {}, signal } as HttpRequest)
+    const request = { method: 'GET', headers: {}, signal }
+    const response = await fetch(`${url}/readyz`, withDispatcher(request))
     const { code, status } = JSON.parse(await response.text()) as Record<string, unknown>
 
     if (status === 'ready') return response.headers.get(cutOffHeader) ? health.unready : health.ready

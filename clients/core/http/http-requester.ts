@@ -4,11 +4,12 @@
  * A write keeps the same Idempotency-Key across retries, so it takes effect once, and its error carries that key. A write
  * whose response is lost is sent again a few times, and so is any request after status 429 or 503, honouring Retry-After.
  * A read whose connection was closed under it is sent once more.
- * A bid without a response after two seconds is sent once more, beside the first attempt.
+ * A bid or a trader's request without a response after two seconds is sent once more, beside the first attempt.
+ * On Node, each attempt after silence has a new connection.
  * The upload of a picture has further rules, in upload.ts.
  * With a `Failover`, retries go to another server if this one has failed.
  * An error response throws `ProblemError`, and a missing or unreadable response throws `ClientError`.
- * Source: docs/internals/spec.md CLIENT14.
+ * Source: docs/internals/spec.md CLIENT14, CLIENT50, CLIENT82.
  */
 
 import { staleHeader } from '../../../protocol/http/consistency.ts'
@@ -21,7 +22,7 @@ import { answerDepthMax } from '../../../protocol/limits.ts'
 import { readJson } from '../../../protocol/socket/json.ts'
 import { toHttpBase } from '../connection/addresses.ts'
 import { Backoff, defaultBackoff } from '../connection/backoff.ts'
-import { overdueMs } from '../connection/pending-requests.ts'
+import { overdueMs, slowBytesPerMs } from '../connection/pending-requests.ts'
 import { type TokenSource, Tokens } from '../connection/tokens.ts'
 import { ClientError, ProblemError } from '../errors.ts'
 import { Opaque } from '../opaque.ts'
@@ -29,6 +30,7 @@ import type { Clock, Fetch, HttpRequest, HttpResponse, NewId, Random } from '../
 import type { Session } from '../session.ts'
 import type { Failover } from './failover.ts'
 import { wasClosed, wasNeverSent } from './fetch-errors.ts'
+import { forgetConnections, readGeneration, withDispatcher } from './node-connections.ts'
 import { sendUpload } from './upload.ts'
 
 export interface HouseHttpOptions {
@@ -76,6 +78,8 @@ const retryAfterMsMax = 10_000
 const anyType = '*/*'
 const json = 'application/json'
 const bidPaths = /^\/(bids|auctions\/[^/]+\/(buy-now|(withdraw|commit|reveal)-bid))$/
+/** The requests that a trading session's queue waits for. Each would hold up a cancellation behind it. */
+const tradingPaths = /^\/(orders(\/(replace|cancel|cancel-all|batch))?|accounts\/[^/]+\?limit=1)$/
 
 const malformedToken: Problem = {
   type: '/problems/token_invalid',
@@ -130,8 +134,8 @@ declare const AbortController: new () => { readonly signal: unknown; abort(): vo
 export class HttpRequester extends Opaque {
   readonly #options: HouseHttpOptions
   readonly #tokens: Tokens
-  /** Whether the copy of an overdue bid is in flight. One at a time cannot add much to an overload. */
-  #isCopying = false
+  /** The end of the latest copy of an overdue request. Copies go one at a time, which cannot add much to an overload. */
+  #lastCopy: Promise<unknown> = Promise.resolve()
 
   constructor(options: HouseHttpOptions) {
     super()
@@ -267,11 +271,13 @@ export class HttpRequester extends Opaque {
     for (let request = first; ; request = this.#withAge(first, sentMs)) {
       write?.onAttempt?.()
       const base = this.#base
+      const generation = readGeneration()
       let cause: unknown
       const received = await this.#ask(path, request, sentMs, write?.onDoubt).catch((error: unknown) => {
         // Next.js stops prerendering a page by throwing such an error from `fetch`, and must get it back unchanged.
         if (error instanceof Error && 'digest' in error) throw error
         cause = error
+        forgetConnections(generation)
         return undefined
       })
       const isLost = received === undefined || isLostBehindProxy(received)
@@ -333,7 +339,7 @@ export class HttpRequester extends Opaque {
     const aborter = new AbortController()
     const receive = async (base: string, sent: HttpRequest): Promise<Received> => {
       if (sent !== request) onCopy?.()
-      const abortable = { ...sent, signal: aborter.signal } as HttpRequest
+      const abortable = withDispatcher({ ...sent, signal: aborter.signal } as HttpRequest)
       const response = await (path === '/pictures'
         ? sendUpload(this.#options, base, abortable)
         : fetch(base + path, abortable))
@@ -344,18 +350,23 @@ export class HttpRequester extends Opaque {
         : { response, text: await response.text() }
     }
 
+    const generation = readGeneration()
+    const receiveAgain = (base: string): Promise<Received> => {
+      forgetConnections(generation)
+      return receive(base, this.#withAge(request, sentMs))
+    }
+
     const ends = [() => aborter.abort()]
     const attempt = new Promise<Received>((resolve, reject) => {
       // A copy that fails, or that finds its server busy, leaves the outcome to the original.
       const sendCopy = (base: string): Promise<unknown> =>
-        receive(base, this.#withAge(request, sentMs)).then(
+        receiveAgain(base).then(
           (received) =>
             received.response.status < 500 && received.response.status !== 429 && resolve(received),
           () => undefined,
         )
       // The original's server has failed its probe, so any outcome at the new one counts.
-      const resendTo = (base: string): Promise<void> =>
-        receive(base, this.#withAge(request, sentMs)).then(resolve, reject)
+      const resendTo = (base: string): Promise<void> => receiveAgain(base).then(resolve, reject)
 
       ends.push(clock.setTimer(timeoutMs, () => reject(new Error('the request timed out'))))
       const isRepeatable = request.method === 'GET' || (!hasFile && !unkeyedWrites.test(path))
@@ -363,8 +374,8 @@ export class HttpRequester extends Opaque {
       if (failover && (isRepeatable || hasFile)) ends.push(failover.on('moved', resendTo))
       if (failover) ends.push(clock.setTimer(overdueMs, () => failover.review(this.#base)))
 
-      const isUrgent = request.method === 'GET' ? this.#options.isUrgent : bidPaths.test(path)
-      if (isUrgent) ends.push(clock.setTimer(overdueMs, () => this.#copyBid(sendCopy)))
+      const isBid = request.method === 'GET' ? this.#options.isUrgent : bidPaths.test(path)
+      if (isBid || tradingPaths.test(path)) ends.push(this.#copyWhenOverdue(request, isBid, sendCopy))
       receive(this.#base, request).then(resolve, reject)
     })
     return attempt.finally(() => {
@@ -372,12 +383,29 @@ export class HttpRequester extends Opaque {
     })
   }
 
-  async #copyBid(sendCopy: (base: string) => Promise<unknown>): Promise<void> {
-    if (this.#isCopying) return
-    this.#isCopying = true
-    const { failover, session } = this.#options
-    await sendCopy(toHttpBase((session ?? failover)?.otherUrls[0] ?? this.#base))
-    this.#isCopying = false
+  /** The copy of a bid goes to another server, if one is known. Returns a function that cancels a copy that has not left. */
+  #copyWhenOverdue(
+    { body = '' }: HttpRequest,
+    isBid: boolean | undefined,
+    sendCopy: (base: string) => Promise<unknown>,
+  ): () => void {
+    const { clock, failover, session } = this.#options
+    let isWanted = true
+
+    const send = (): Promise<unknown> | undefined => {
+      const otherUrl = isBid ? (session ?? failover)?.otherUrls[0] : undefined
+      return isWanted ? sendCopy(toHttpBase(otherUrl ?? this.#base)) : undefined
+    }
+    // On a slow line, a large batch may still be leaving.
+    const sendingSeconds = Math.floor(body.length / slowBytesPerMs / 1000)
+    const cancelTimer = clock.setTimer(overdueMs + 1000 * sendingSeconds, () => {
+      this.#lastCopy = this.#lastCopy.then(send)
+    })
+
+    return () => {
+      isWanted = false
+      cancelTimer()
+    }
   }
 
   #pause(retryAfter: string | null): Promise<void> {

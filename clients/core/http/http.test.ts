@@ -178,6 +178,22 @@ describe('HouseHttp', () => {
     await read
   })
 
+  it('CLIENT50 each overdue bid and order gets a copy, one at a time', async () => {
+    const answer = { status: 200, body: { count: 1 } }
+    const { http, calls, clock } = house(silence, silence, silence, answer, answer, answer)
+    const told = Promise.all([
+      http.placeBid({ auctionId: 'a' as AuctionId, amount: 1 }),
+      http.placeBid({ auctionId: 'b' as AuctionId, amount: 1 }),
+      http.order('/orders/cancel-all', { marketId: 'm', upTo: 9 }),
+    ])
+    await settle()
+    clock.advance(2_000)
+
+    expect(await told).toEqual([answer.body, answer.body, answer.body])
+    const keys = calls.map(({ headers }) => headers['idempotency-key'])
+    expect(keys.slice(3)).toEqual(keys.slice(0, 3))
+  })
+
   it('CLIENT14 resends a read once if its connection was closed, and only then', async () => {
     const failure = (code: string) => new TypeError('fetch failed', { cause: { code } })
     const closed = failure('UND_ERR_SOCKET')

@@ -7,12 +7,13 @@
  */
 import { toHttpBase } from '../connection/addresses.ts'
 import { Backoff, defaultBackoff } from '../connection/backoff.ts'
+import { slowBytesPerMs } from '../connection/pending-requests.ts'
 import type { Clock, Fetch, HttpRequest, HttpResponse, Random } from '../ports.ts'
 import type { Session } from '../session.ts'
 import { wasClosed } from './fetch-errors.ts'
+import { forgetConnections, withDispatcher } from './node-connections.ts'
 
-/** The slowest line that the server allows for (50 kbit/s). An upload that is slower, by a minute, is doubted. */
-const slowBytesPerMs = 6.25
+/** An upload is doubted when it takes this much longer than on the slowest line. */
 const graceMs = 60_000
 /** More attempts in flight would leave a slow line too little for each. */
 const attemptsMax = 3
@@ -63,7 +64,12 @@ export async function sendUpload(
 
   function startAfter(ms: number): void {
     cancelNext?.()
-    cancelNext = clock.setTimer(ms, start)
+    cancelNext = clock.setTimer(ms, startAgain)
+  }
+
+  function startAgain(): void {
+    forgetConnections()
+    void start()
   }
 
   function end(attempt: Aborter): void {
@@ -92,7 +98,7 @@ export async function sendUpload(
     else if (isNewest) startAfter(graceMs / 4)
   }
 
-  const unlisten = session?.on('state', ({ name }) => name === 'open' && start())
+  const unlisten = session?.on('state', ({ name }) => name === 'open' && startAgain())
   const { error, response } = await new Promise<Outcome>((resolve) => {
     const { signal } = request as HttpRequest & Aborter
     finish = resolve
@@ -113,7 +119,7 @@ async function sendOnce(options: UploadOptions, base: string, request: HttpReque
   const current = toHttpBase(session?.url ?? base)
   try {
     if (session) await closeDeadConnections(options, session, current)
-    const received = await fetch(`${current}/pictures`, { ...request, ...nodeOptions })
+    const received = await fetch(`${current}/pictures`, request)
     const { headers, status } = received
     const text = await received.text()
 
@@ -142,11 +148,8 @@ async function closeDeadConnections(
     new Promise((resolve) => {
       const aborter = new AbortController()
       const cancel = clock.setTimer(probeMs, () => resolve(aborter.abort()))
-      void fetch(`${base}/readyz?${index}`, {
-        method: 'GET',
-        headers: {},
-        signal: aborter.signal,
-      } as HttpRequest)
+      const request = { method: 'GET', headers: {}, signal: aborter.signal }
+      void fetch(`${base}/readyz?${index}`, withDispatcher(request))
         .then((response) => response.text())
         .then(resolve, resolve)
         .then(cancel)
@@ -156,25 +159,4 @@ async function closeDeadConnections(
   if (probes.get(session)?.state !== state)
     probes.set(session, { state, done: Promise.all(Array.from({ length: idleConnectionsMax }, probe)) })
   await probes.get(session)?.done
-}
-
-interface Dispatcher {
-  dispatch(request: object, handler: object): boolean
-}
-
-/**
- * Node's `fetch` gives up when no response has begun after five minutes, even while the body is still on its way. Only a
- * dispatcher can change that. This one passes the request on to the process's own, so a proxy setting still applies. Other
- * platforms ignore the option.
- */
-const nodeOptions: { readonly dispatcher: Dispatcher } = {
-  dispatcher: {
-    dispatch(request, handler) {
-      const find = (version: number): Dispatcher | undefined =>
-        Reflect.get(globalThis, Symbol.for(`undici.globalDispatcher.${version}`))
-      // Version 8 of undici has a second kind of handler, and a second global dispatcher for it.
-      const own = ('onRequestStart' in handler && find(2)) || (find(1) as Dispatcher)
-      return own.dispatch({ ...request, headersTimeout: 0 }, handler)
-    },
-  },
 }

@@ -1,0 +1,62 @@
+/**
+ * Chooses the connections of requests on Node, whose `fetch` takes a dispatcher. Other platforms choose by themselves.
+ *
+ * A connection can die without a word, and the idle ones beside it usually die with it. Over HTTP/2, every retry would
+ * share the dead connection. So all requests use HTTP/1.1, and silence makes them leave the connections that were kept.
+ * Each request still goes through the process's dispatcher, so its proxy and its certificates apply.
+ * Source: docs/internals/spec.md CLIENT82.
+ */
+import type { HttpRequest } from '../ports.ts'
+
+interface Dispatcher {
+  /** Tells `fetch` to pass a body in the form that undici's `MockAgent` can match. */
+  readonly isMockActive?: boolean | undefined
+  dispatch(request: { readonly origin: string }, handler: object): boolean
+}
+
+/** Counts the times that the kept connections were left. Each generation has its own pool. */
+let generation = 0
+/** The pools are used round-robin. One that was left closes its idle connections within seconds. */
+const poolCount = 16
+
+export const readGeneration = (): number => generation
+
+/**
+ * Call before an attempt that follows silence, with the generation of the attempt that met it. Later requests open new
+ * connections, and those in flight go on. Requests that fail together leave their pool only once.
+ */
+export function forgetConnections(silent = generation): void {
+  if (silent === generation) generation += 1
+}
+
+/** Undici cannot be asked for a new connection. But it has a pool for each spelling of an origin, such as a port with zeros. */
+function spellOrigin(origin: string, pool: number): string {
+  if (pool === 0) return origin
+  const [, host = origin, port = origin.startsWith('https') ? 443 : 80] = /(.*):(\d+)$/.exec(origin) ?? []
+  return `${host}:${'0'.repeat(pool)}${port}`
+}
+
+const findDispatcher = (version: number): Dispatcher | undefined =>
+  Reflect.get(globalThis, Symbol.for(`undici.globalDispatcher.${version}`))
+
+/** Returns the request with the option that makes Node's `fetch` follow these rules. */
+export function withDispatcher(request: HttpRequest): HttpRequest {
+  // Node creates its dispatcher when a part of `fetch` is first used.
+  Reflect.get(globalThis, 'Response')
+  const legacy = findDispatcher(1)
+  if (legacy === undefined) return request
+
+  const current = findDispatcher(2) ?? legacy
+  const { isMockActive } = current
+  const dispatcher: Dispatcher = {
+    isMockActive,
+    dispatch(sent, handler) {
+      const origin = isMockActive ? sent.origin : spellOrigin(sent.origin, generation % poolCount)
+      // Node gives up when no response has begun after five minutes, even during an upload. The callers have their own limits.
+      const options = { ...sent, origin, allowH2: false, headersTimeout: 0 }
+      // Version 8 of undici has a second kind of handler, and a second global dispatcher for it.
+      return ('onRequestStart' in handler ? current : legacy).dispatch(options, handler)
+    },
+  }
+  return { ...request, dispatcher } as HttpRequest
+}
