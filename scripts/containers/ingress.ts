@@ -48,7 +48,7 @@ http {
   access_log off;
   ${own.map((name) => `${name}_temp_path ${this.#folder}/${name};`).join(' ')}
   map $http_upgrade $connection_upgrade { default upgrade; '' ''; }
-  ${servers.length === 0 ? '' : `upstream servers { ${upstream} keepalive 320; }`}
+  ${servers.length === 0 ? '' : `upstream servers { ${upstream} keepalive 320; keepalive_timeout 5s; }`}
   server {
     listen 127.0.0.1:${this.#port};
     client_max_body_size 12m;

@@ -358,6 +358,7 @@ describe.skipIf(!isHere)('manifests', () => {
       'BackendTrafficPolicy/martillo': {
         targetRefs: [{ kind: 'HTTPRoute', name: 'martillo' }],
         circuitBreaker: { maxConnections: 50_000, maxParallelRequests: 50_000, maxPendingRequests: 50_000 },
+        timeout: { http: { connectionIdleTimeout: '5s' } },
       },
     })
   })

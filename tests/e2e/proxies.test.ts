@@ -3,14 +3,18 @@
  * docs/operating/running-behind-a-proxy.md.
  *
  * Only ports, addresses and file paths are substituted, and each must occur in the text. A proxy that is not
- * installed is skipped with a message; CI requires nginx and HAProxy.
+ * installed is skipped with a message; CI requires nginx and HAProxy. TEST_NGINX, TEST_HAPROXY and TEST_CADDY name
+ * other builds.
  */
 
 import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { createServer, type ServerResponse } from 'node:http'
 import { request } from 'node:https'
-import { connect } from 'node:net'
+import { type AddressInfo, connect } from 'node:net'
 import { join } from 'node:path'
+import { setDefaultCACertificates } from 'node:tls'
 import { chromium } from 'playwright-core'
 import { afterEach, describe, expect, test } from 'vitest'
 import { type ClientOptions, WebSocket } from 'ws'
@@ -20,6 +24,8 @@ import { TestAuthority } from '../../lib/wire/testing/tls.ts'
 import { tokenLengthMax } from '../../protocol/limits.ts'
 import { openSession } from '../support/bidder.ts'
 import { carriers, hasUws } from '../support/carriers.ts'
+import { clientTable } from '../support/client-table.ts'
+import { checkDeadConnections } from '../support/dead-connections.ts'
 import {
   collect,
   freePort,
@@ -34,6 +40,8 @@ import {
 } from '../support/processes.ts'
 
 const page = readFileSync(join(root, 'docs/operating/running-behind-a-proxy.md'), 'utf8')
+const nginx = process.env['TEST_NGINX'] ?? '/usr/sbin/nginx'
+const haproxy = process.env['TEST_HAPROXY'] ?? '/usr/sbin/haproxy'
 const caddy = process.env['TEST_CADDY'] ?? '/usr/bin/caddy'
 const chromiumPath = ['/usr/bin/chromium', '/usr/bin/chromium-browser'].find(existsSync)
 
@@ -70,7 +78,7 @@ const certificate = '/etc/ssl/sales.example.com.pem'
 const proxies: readonly Proxy[] = [
   {
     name: 'nginx',
-    isHere: hasTool('nginx', '/usr/sbin/nginx', ['-v']),
+    isHere: hasTool('nginx', nginx, ['-v']),
     command({ folder, port, housePort }) {
       const text = fitted(configurationOf('nginx'), [
         ['listen 443 ssl', `listen 127.0.0.1:${port} ssl`],
@@ -81,22 +89,12 @@ const proxies: readonly Proxy[] = [
       ])
       writeFileSync(join(folder, 'nginx.conf'), text)
       const globals = `daemon off; pid ${folder}/nginx.pid;`
-      return [
-        '/usr/sbin/nginx',
-        '-p',
-        folder,
-        '-e',
-        'stderr',
-        '-c',
-        join(folder, 'nginx.conf'),
-        '-g',
-        globals,
-      ]
+      return [nginx, '-p', folder, '-e', 'stderr', '-c', join(folder, 'nginx.conf'), '-g', globals]
     },
   },
   {
     name: 'HAProxy',
-    isHere: hasTool('haproxy', '/usr/sbin/haproxy', ['-v']),
+    isHere: hasTool('haproxy', haproxy, ['-v']),
     command: (place) => haproxyCommand(place),
   },
   {
@@ -128,7 +126,7 @@ function haproxyCommand(
     ...more,
   ])
   writeFileSync(join(folder, 'haproxy.cfg'), text)
-  return ['/usr/sbin/haproxy', '-db', '-f', join(folder, 'haproxy.cfg')]
+  return [haproxy, '-db', '-f', join(folder, 'haproxy.cfg')]
 }
 
 const authority = new TestAuthority('proxies')
@@ -359,6 +357,43 @@ for (const proxy of proxies) {
         expect(await asFrom('127.0.0.3', 3)).toBe(0)
       })
     }
+
+    it("CLIENT82 every client's bid and cancel-all outlast its dead connections", async () => {
+      const { folder, house, url } = await behind((place) => proxy.command(place), 'auto')
+      setDefaultCACertificates([authority.cert])
+      const rows = clientTable.filter(({ isHere }) => isHere)
+      await Promise.all(rows.map((row) => checkDeadConnections(row, house, url, join(folder, 'ca.pem'))))
+    })
+
+    it('PROXY6 it closes idle connections before the server would', async () => {
+      const burstSize = 60
+      const held: ServerResponse[] = []
+      const idleTimes: number[] = []
+      // Stands in for the server, but closes nothing. It holds the burst, so that each request takes a connection.
+      const server = createServer({ keepAliveTimeout: 0 }, ({ url }, response) => {
+        if (url !== '/burst') response.end()
+        else if (held.push(response) === burstSize) for (const one of held) respondAndTime(one)
+      })
+      function respondAndTime(response: ServerResponse): void {
+        const { socket } = response.req
+        const usedMs = performance.now()
+        // A health check may use the connection again.
+        void Promise.race([once(socket, 'close'), once(socket, 'data')])
+          .catch(() => undefined)
+          .then(() => idleTimes.push(performance.now() - usedMs))
+        response.end()
+      }
+      await once(server.listen(0, '127.0.0.1'), 'listening')
+      cleanups.push(() => server.close().closeAllConnections())
+
+      const housePort = (server.address() as AddressInfo).port
+      const { url } = await behind((place) => proxy.command({ ...place, housePort }), 'auto')
+      const paths = Array.from({ length: burstSize }, (_, at) => (at % 2 === 0 ? '/burst' : '/sales/burst'))
+      await Promise.all(paths.map((path) => ask(url + path)))
+
+      await until('the proxy closes them', () => idleTimes.length === burstSize)
+      expect(Math.max(...idleTimes)).toBeLessThan(8_000)
+    })
 
     it('PROXY3 a drain reaches the sockets behind it, and they come back with the house', async () => {
       const scene = await behind((place) => proxy.command(place), 'auto', { MARTILLO_DRAIN_GRACE_MS: '500' })

@@ -14,6 +14,10 @@ spec:
     maxParallelRequests: 50000
     # A whole room reconnects together after a failure.
     maxPendingRequests: 50000
+  # A server closes an idle connection after about 10 s, and a request that leaves on it at that moment is lost.
+  timeout:
+    http:
+      connectionIdleTimeout: 5s
 ---
 # The default is one proxy, whose loss would cut off every bidder.
 apiVersion: gateway.envoyproxy.io/v1alpha1
