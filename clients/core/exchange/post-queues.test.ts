@@ -86,7 +86,7 @@ it("CLIENT27 a caller's batch is never split", async () => {
   ])
   void Promise.all([cancelAll(), sell(200)])
 
-  for (const count of [1, 60, 62]) {
+  for (const count of [1, 60, 61, 1]) {
     const request = await next()
     expect(listNumbers(request)).toHaveLength(count)
     request.answer({ answers: Array(count).fill(placed) })

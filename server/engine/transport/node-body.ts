@@ -25,6 +25,8 @@ export function sendBody(response: ServerResponse, body: string | Uint8Array, cl
 
 /** A failure on either side destroys the other. */
 export function sendStream(response: ServerResponse, stream: Readable, clock: Clock): void {
+  // `pipeline` alone adds most of the ten listeners above which Node warns of a leak.
+  response.setMaxListeners(20)
   dropWhenStalled(response, clock)
   pipeline(stream, response, () => undefined)
 }

@@ -234,9 +234,6 @@ class NodeEdge<SocketSession> implements Edge {
     server.maxHeadersCount = 0
     // A client may close its side after its request. Node's types lack this property.
     Object.assign(server, { httpAllowHalfOpen: true })
-    server.on('secureConnection', (socket: Socket) => {
-      socket.allowHalfOpen = true
-    })
     const answer = (message: IncomingMessage, response: ServerResponse, options?: AnswerOptions): void =>
       this.#inTurn(message.socket, () => this.#answer(message, response, options))
     server.on('connection', (socket) => {

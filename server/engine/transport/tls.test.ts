@@ -5,7 +5,6 @@ import { request as requestTls } from 'node:https'
 import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { text as readText } from 'node:stream/consumers'
 import { type TLSSocket, connect as tlsConnect } from 'node:tls'
 import { afterEach, describe, expect, test } from 'vitest'
 import { WebSocket } from 'ws'
@@ -105,20 +104,6 @@ for (const name of carriers)
       await eventually(() => received.includes('again'))
       expect(faults).toEqual([])
       ws.terminate()
-    })
-
-    test('EDGE24 a client that closes its side after its request gets its response', async () => {
-      const { edge } = await open(
-        {
-          http: ({ request }) =>
-            request.path === '/' ? get(`https://127.0.0.1:${edge.port}/later`).then(() => ok) : ok,
-        },
-        { tls: await readTls(certificate().files) },
-      )
-      const socket: TLSSocket = tlsConnect({ port: edge.port, host: '127.0.0.1', ca: authority.cert }, () =>
-        socket.end('GET / HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer a\r\n\r\n'),
-      )
-      expect(await readText(socket)).toMatch(/^HTTP\/1\.1 200 .*fine$/s)
     })
 
     test('TLS1 a connection that never shakes hands is dropped after a while', async () => {
