@@ -21,7 +21,12 @@ describe('a client that stops reading', () => {
     const clock = new ManualClock()
     const body = Buffer.alloc(bytes)
     const seen = { isClosed: false, responses: 0 }
-    const connections = { opened: () => true, closed: () => void (seen.isClosed = true) }
+    const connections = {
+      opened: () => true,
+      closed() {
+        seen.isClosed = true
+      },
+    }
     const http = (): typeof ok => {
       seen.responses += 1
       return { ...ok, body }
