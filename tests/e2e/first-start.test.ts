@@ -38,7 +38,12 @@ test("EDGE1 the start names Node's transport in one sentence, and doctor says th
 test('on an older Node, the command, the install and the tools say so in one sentence', async () => {
   const pretend = "Object.defineProperty(process.versions, 'node', { value: '24.9.0' })"
   const env = { NODE_OPTIONS: `--import=data:text/javascript;base64,${btoa(pretend)}` }
-  for (const program of [builtMain(), 'scripts/build/prepare.mjs', 'scripts/runner/test.mjs', 'scripts/tool.mjs'])
+  for (const program of [
+    builtMain(),
+    'scripts/build/prepare.mjs',
+    'scripts/runner/test.mjs',
+    'scripts/tool.mjs',
+  ])
     expect(await collect(spawnMartillo([], env, program)).exit).toMatchObject({
       code: 1,
       stdout: '',

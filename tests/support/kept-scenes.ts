@@ -14,7 +14,7 @@ export interface SceneRecord {
   /** PostgreSQL needs its empty folders. */
   readonly directories: readonly string[]
   /** Ids, tokens and responses of the release. */
-  readonly facts: Json
+  readonly facts: Json[string]
 }
 
 export interface Scene extends Omit<SceneRecord, 'directories'> {
