@@ -81,6 +81,7 @@ export {
   lostBiddersMin,
   movingBiddersMax,
   type SentAway,
+  sampleHashes,
 } from './machine/engine/owners/commands.ts'
 export type { ClosingRoom } from './machine/engine/owners/lost-room.ts'
 export type { RefusedBid } from './machine/engine/owners/viable-bids.ts'

@@ -31,7 +31,7 @@ Options:
   --last-second     one failure in the last seconds of a lot, judged by bidders with the real client; ${seedsPerMoment} seeds in a
                     row try every role and kind of failure at one moment
   --blackouts       the whole cluster is down for minutes, hours and days as lots are about to close
-  --lost-room       a sale's bidders vanish before its close; five seeds in a row try every ending
+  --lost-room       a sale's bidders vanish before its close; seven seeds in a row try every ending
   --planted         plants every known fault (or the one of --plant), one by one, and tries up to ${huntSeedsMax} seeds, from
                     --seed on, until one finds it; then plays that world without the fault, which must break
                     no rule

@@ -4,8 +4,7 @@
  * It runs in each heartbeat while a group misses bidders, and adds nothing to a bid or a connection.
  * Source: docs/internals/spec.md FAIR16.
  */
-import { hashBidder } from '../../state-cluster/engine.ts'
-import { type Caller, isBidder, type Person } from './visitors.ts'
+import { type Caller, findHash, isBidder, type Person } from './visitors.ts'
 
 export interface BidderSocket {
   readonly identity: Caller
@@ -21,17 +20,6 @@ export interface BidderSocket {
 const pingAfterMs = 1_000
 /** A longer silence means that the bidder is missing again. Heartbeats, which send the pings, can be a second apart. */
 const silentMs = 3_000
-
-/** Each heartbeat looks at every socket, and must not hash them all again. */
-const hashes = new WeakMap<Person, number>()
-
-function findHash(person: Person): number {
-  const known = hashes.get(person)
-  if (known !== undefined) return known
-  const hash = hashBidder(person.subject)
-  hashes.set(person, hash)
-  return hash
-}
 
 /** Times are monotonic ms. */
 export interface MissingBidders {

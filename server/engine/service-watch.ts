@@ -8,9 +8,9 @@
  */
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { WaitReason } from '../../protocol/auctions/recovery.ts'
-import { hashBidder, lostBiddersMin, movingBiddersMax, type SentAway } from '../../state-cluster/engine.ts'
+import { hashBidder, movingBiddersMax, type SentAway, sampleHashes } from '../../state-cluster/engine.ts'
 import { type BidderSocket, listPolling, probeSockets } from './returned-bidders.ts'
-import { type Caller, isBidder, isLeaving, sampleBidders, Visitors } from './visitors.ts'
+import { type Caller, isBidder, isLeaving, listBidderHashes, Visitors } from './visitors.ts'
 
 /** The claims of a token that say whether lots wait for its owner. */
 export interface BidderClaims {
@@ -67,7 +67,7 @@ export class ServiceWatch {
   readonly #startedMs: number
   readonly #visits = new Map<string, Visit>()
   readonly #polls = new Map<string, { readonly person: BidderClaims; readonly polledMs: number }>()
-  /** The latest bidders whose sockets broke, oldest first. */
+  /** The bidders whose sockets have just broken, oldest first. */
   readonly #drops = new Map<string, { readonly person: BidderClaims; readonly closedMs: number }>()
   readonly #reportedUntilMs = { returning: Number.NEGATIVE_INFINITY, busy: Number.NEGATIVE_INFINITY }
   /** The bidders whose arrival, and whose wait, no longer count in the present recovery. */
@@ -100,19 +100,27 @@ export class ServiceWatch {
     return this.#sentAway
   }
 
-  /** The hashes of some bidders who would be lost with this server. `connected` are the owners of the open sockets. */
+  /** A sample of the bidders who would be lost with this server. `connected` are the owners of the open sockets. */
   sampleConnected(connected: Iterable<Caller>): readonly number[] {
     if (this.#biddersAtDrain !== undefined) return this.#biddersAtDrain
-    const present = sampleBidders(this.#addPolling(connected))
-    const dropped = sampleBidders(this.#listDropped(present.length))
-    return [...new Set([...present, ...dropped])].slice(0, lostBiddersMin)
+    const present = listBidderHashes(this.#addPolling(connected))
+    return sampleHashes(present.concat(listBidderHashes(this.#listDropped(present))))
   }
 
   /** The bidders whose sockets have just broken, if they outnumber those who remain. Single phones drop out all the time. */
-  #listDropped(presentCount: number): BidderClaims[] {
+  #listDropped(present: readonly number[]): BidderClaims[] {
+    this.#forgetDrops()
+    const remaining = new Set<number>()
+    for (const hash of present) if (remaining.add(hash).size >= this.#drops.size) return []
+    return Array.from(this.#drops.values(), ({ person }) => person)
+  }
+
+  #forgetDrops(): void {
     const sinceMs = this.#clock.monotonicMs() - droppedMs
-    const drops = [...this.#drops.values()].filter(({ closedMs }) => closedMs >= sinceMs)
-    return drops.length > presentCount ? drops.map(({ person }) => person) : []
+    for (const [subject, { closedMs }] of this.#drops) {
+      if (closedMs >= sinceMs) return
+      this.#drops.delete(subject)
+    }
   }
 
   /** Returns the hashes among `missing` whose bidders are connected now, and have been heard in the last `agoMs`. */
@@ -127,9 +135,6 @@ export class ServiceWatch {
     if (person === undefined || isLeaving(code) || !isBidder(person)) return
     this.#drops.delete(person.subject)
     this.#drops.set(person.subject, { person, closedMs: this.#clock.monotonicMs() })
-
-    const [oldest = person.subject] = this.#drops.keys()
-    if (this.#drops.size > lostBiddersMin) this.#drops.delete(oldest)
   }
 
   *#addPolling<Person>(connected: Iterable<Person>): Generator<Person | BidderClaims> {
@@ -187,7 +192,7 @@ export class ServiceWatch {
   noteDrain(connected: readonly (BidderClaims | undefined)[], graceMs: number): void {
     this.#biddersAtDrain = this.sampleConnected(connected)
     const present = [...this.#addPolling(connected)].filter(mayBid)
-    const bidders = hashBidders([...present, ...this.#listDropped(sampleBidders(present).length)])
+    const bidders = hashBidders([...present, ...this.#listDropped(listBidderHashes(present))])
     if (bidders.length > 0) this.#sentAway = { bidders, withinMs: graceMs + moveMs }
   }
 
@@ -240,6 +245,7 @@ export class ServiceWatch {
   }
 
   #forgetOld(nowMs: number): void {
+    this.#forgetDrops()
     for (const [subject, { arrivedMs, progress }] of this.#visits)
       if (progress !== 'waiting' && nowMs - arrivedMs > recentMs) this.#visits.delete(subject)
     for (const [subject, { polledMs }] of this.#polls)

@@ -5,7 +5,7 @@
  */
 import type { Clock } from '../../lib/runtime/clock.ts'
 import { type GroupId, invitedPrefix } from '../../protocol/ids.ts'
-import { hashBidder, type Loss, lostBiddersMin } from '../../state-cluster/engine.ts'
+import { hashBidder, type Loss } from '../../state-cluster/engine.ts'
 
 export interface Person {
   readonly subject: string
@@ -31,14 +31,22 @@ export function isBidder(caller: Caller): boolean {
 /** Whether a client closed its socket on purpose. One that abandons a socket sends 4000, and a stopping proxy 1001 or nothing. */
 export const isLeaving = (closeCode: number | undefined): boolean => closeCode === 1000 || closeCode === 1005
 
-/** Returns the hashes of the first bidders among `callers`: enough of them to show that their loss would count. */
-export function sampleBidders(callers: Iterable<Caller>): number[] {
-  const subjects = new Set<string>()
-  for (const caller of callers) {
-    if (caller && isBidder(caller)) subjects.add(caller.subject)
-    if (subjects.size === lostBiddersMin) break
-  }
-  return [...subjects].map(hashBidder)
+/** Each heartbeat looks at every socket, and must not hash them all again. */
+const hashes = new WeakMap<Person, number>()
+
+export function findHash(person: Person): number {
+  const known = hashes.get(person)
+  if (known !== undefined) return known
+  const hash = hashBidder(person.subject)
+  hashes.set(person, hash)
+  return hash
+}
+
+/** Returns a hash for each bidder among `callers`, so one with two sockets has two. */
+export function listBidderHashes(callers: Iterable<Caller>): number[] {
+  const found: number[] = []
+  for (const caller of callers) if (caller && isBidder(caller)) found.push(findHash(caller))
+  return found
 }
 
 /** All times are on the monotonic clock. */

@@ -10,10 +10,12 @@ test('LONG1 every lot closes in the end, after blackouts of minutes, hours and d
 }, 300_000)
 
 test.each([
-  [5, 'returns'],
+  [7, 'returns'],
   [4, 'mostly stays away'],
   [1, 'stays away'],
   [2, 'goes home'],
+  [5, 'has one third back'],
+  [6, 'has two thirds back'],
 ])(
   'FAIR20 no lot sells unseen and every lot closes in the end, with seed %i and a room that %s',
   async (seed, ending) => {

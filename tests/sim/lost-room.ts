@@ -17,16 +17,34 @@ import type { RunParts } from './run-parts.ts'
 import type { SimServer } from './server.ts'
 import { connectStandIns } from './stand-ins.ts'
 
-/** The seed chooses what the room does. One that `flaps` is back for a few seconds every few minutes. */
-const endings = ['returns', 'stays away', 'goes home', 'flaps', 'mostly stays away'] as const
+/**
+ * The seed chooses what the room does. One that `flaps` is back for a few seconds every few minutes. In the last two, a crowd
+ * is lost with its servers, and returns in groups that follow its order of arrival.
+ */
+const endings = [
+  'returns',
+  'stays away',
+  'goes home',
+  'flaps',
+  'mostly stays away',
+  'has one third back',
+  'has two thirds back',
+] as const
 type Ending = (typeof endings)[number]
 
 /** What fails together with the room. */
 const failures = ['only the proxy', 'one server', 'every server', 'every process', 'a stall'] as const
 
+/** Smaller than a sample, larger than the sample of all servers, and larger than that of each. */
+const crowdSizes = [72, 240, 900]
+
 const minuteMs = 60_000
 const dayMs = 24 * 60 * minuteMs
 const recoveryMs = 30_000
+/** The sale's second lot keeps its distance, and heartbeats take a moment. */
+const slackMs = 10_000
+/** The lots that a hold moves were announced to close within this time. */
+const spreadMs = 15_000
 const saleId = 'sale' as SaleId
 const guests = range(24).map((at) => `guest-${at}` as SubjectId)
 /** The seed chooses the guests' roles. They take turns if there are several. */
@@ -116,7 +134,8 @@ class Evening {
   readonly #servers: readonly SimServer[]
   readonly #first: ModelLot
   readonly #random: Random
-  readonly #guests: readonly SimPerson[]
+  /** In their order of arrival. */
+  #guests: readonly SimPerson[]
 
   constructor(context: RunParts, first: ModelLot, random: Random) {
     this.#context = context
@@ -129,6 +148,9 @@ class Evening {
 
   async play(ending: Ending): Promise<Bounds> {
     const random = this.#random
+    if (ending === 'has one third back') return await this.#splitCrowd(1)
+    if (ending === 'has two thirds back') return await this.#splitCrowd(2)
+
     this.#enter()
     if (ending === 'goes home') {
       for (const guest of guests) {
@@ -160,6 +182,36 @@ class Evening {
     return { earliestMs: lostMs + 10 * minuteMs }
   }
 
+  /** A crowd joins the guests, and every server fails. Only the earliest or the latest arrivals have a way back. */
+  async #splitCrowd(thirdsBack: 1 | 2): Promise<Bounds> {
+    const random = this.#random
+    const size = random.pick(crowdSizes)
+    const firstId = random.below(1_000_000)
+    const others = range(size - guests.length).map((at) => ({ subject: `user-${firstId + at}` as SubjectId }))
+    const crowd = [...this.#guests, ...others]
+    this.#guests = crowd
+    this.#enter(size)
+    await this.#pass(30_000 + random.below(20_000))
+    await this.#reboot(
+      this.#listVictims(random.pick(['every server', 'every process'])),
+      random.below(45_000),
+    )
+
+    const count = (size * thirdsBack) / 3
+    const group = random.pick(['earliest', 'latest'])
+    this.#context.counts.add(`lostRoom.the ${group} return`)
+    this.#guests = group === 'earliest' ? crowd.slice(0, count) : crowd.slice(-count)
+    const returnedMs = this.#nowMs
+    this.#enter(count)
+
+    // A lot that is due later than the wait ends keeps its deadline. The start of the hold may have used one recovery time.
+    const waitedMs = (thirdsBack === 1 ? 5 : 1) * recoveryMs
+    return {
+      earliestMs: returnedMs + Math.max(recoveryMs, waitedMs - recoveryMs),
+      latestMs: Math.max(returnedMs + waitedMs, this.#first.closesAt + spreadMs) + slackMs,
+    }
+  }
+
   /** Minutes later, `count` guests connect and stay. */
   async #return(count: number): Promise<Bounds> {
     await this.#passWithRestart(1.5 * minuteMs + this.#random.below(7 * minuteMs))
@@ -167,8 +219,6 @@ class Evening {
     this.#enter(count)
     await this.#pass(3_000)
 
-    // The sale's second lot keeps its distance, and heartbeats take a moment.
-    const slackMs = 10_000
     const earliestMs = returnedMs + recoveryMs
     if (count === guests.length) return { earliestMs, latestMs: earliestMs + slackMs }
     // The start of the hold may have used one of the five recovery times.

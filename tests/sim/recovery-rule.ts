@@ -48,6 +48,8 @@ export class RecoveryRule {
   isOn = false
   /** Whether the feature `served_closes` is on. */
   takesReports = false
+  /** A planned stop loses bidders only if most of those that it named are missing. */
+  judgesSample = false
   /** How many recoveries have begun. */
   count = 0
   readonly #auditing: Auditing
@@ -124,7 +126,8 @@ export class RecoveryRule {
   }
 
   #listDeparted(): number[] {
-    return [...this.#named].filter((bidder) => this.#departure?.missing.has(bidder))
+    const missing = [...this.#named].filter((bidder) => this.#departure?.missing.has(bidder))
+    return this.judgesSample && 2 * missing.length <= this.#named.size ? [] : missing
   }
 
   #judgeDeparture(): void {

@@ -4,6 +4,7 @@
  * Time is counted in checks, not by the clock. The server reads its sockets between two checks, so its own stall makes nobody
  * look silent. Source: docs/internals/spec.md FAIR17.
  */
+import { hashBidder } from '../../../state-cluster/engine.ts'
 import type { BidderSocket } from '../returned-bidders.ts'
 import { isBidder, isLeaving } from '../visitors.ts'
 
@@ -38,6 +39,8 @@ interface SampledBidder {
 
 export class RoomSample {
   readonly #findSockets: (bidderId: string) => Iterable<PingedSocket>
+  /** The room's bidders, in the order of their hashes. Ids often follow the order of arrival. */
+  #candidates: readonly string[] = []
   #sample = new Map<string, SampledBidder>()
   #now = 0
 
@@ -45,11 +48,17 @@ export class RoomSample {
     this.#findSockets = findSockets
   }
 
-  /** Call every `checkMs`. The sample is taken from the front of `bidderIds`, so their order must be stable. */
-  check(bidderIds: readonly string[]): void {
+  /** Sets the room's bidders. The sample is those with the smallest hashes who are connected to this server. */
+  chooseFrom(bidderIds: readonly string[]): void {
+    const hashed = bidderIds.map((id) => ({ id, hash: hashBidder(id) }))
+    this.#candidates = hashed.sort((x, y) => x.hash - y.hash).map(({ id }) => id)
+  }
+
+  /** Call every `checkMs`. */
+  check(): void {
     this.#now += 1
     const sample = new Map<string, SampledBidder>()
-    for (const id of bidderIds) {
+    for (const id of this.#candidates) {
       const bidder = this.#follow(id)
       if (bidder !== undefined) sample.set(id, bidder)
       if (sample.size === sampledBiddersMax) break

@@ -14,7 +14,6 @@ import {
   ClusterError,
   type Command,
   hashBidder,
-  lostBiddersMin,
   reads,
 } from '../../../state-cluster/engine.ts'
 import { checkMs, type PingedSocket, RoomSample, togetherChecks } from './room-sample.ts'
@@ -51,7 +50,8 @@ type Report = Omit<Extract<Command, { type: 'report_lost_bidders' }>, 'serverId'
 interface Loss {
   readonly noticedMs: number
   readonly noticedCheck: number
-  bidders: readonly string[]
+  /** The bidders who have been reported. */
+  readonly bidders: Set<string>
 }
 
 interface WatchedRoom {
@@ -112,7 +112,7 @@ export class RoomWatch {
     const { clock, countSockets, readNextDueMs } = this.#context
     this.#checkCount += 1
     for (const room of this.#rooms.values()) {
-      room.sample.check(room.sale.bidders)
+      room.sample.check()
       this.#noticeLoss(room)
     }
 
@@ -130,6 +130,7 @@ export class RoomWatch {
       this.#rooms = new Map()
       for (const sale of sales) {
         const room = known.get(sale.saleId) ?? { sample: new RoomSample(findSockets) }
+        room.sample.chooseFrom(sale.bidders)
         this.#rooms.set(sale.saleId, { ...room, sale })
       }
       await Promise.all([...this.#rooms.values()].map((room) => this.#readSeller(room)))
@@ -155,23 +156,22 @@ export class RoomWatch {
     if (room.loss === undefined || this.#checkCount - room.loss.noticedCheck > togetherChecks)
       room.loss = this.#beginLoss()
     const { loss, sale } = room
-    if (lost.length <= loss.bidders.length) return
+    if (lost.every((id) => loss.bidders.has(id))) return
 
-    // Sockets fail over a second or two, so the count may still grow to the minimum.
-    if (loss.bidders.length < lostBiddersMin)
-      void this.#report({
-        saleId: sale.saleId,
-        bidders: lost.length,
-        noticedMs: loss.noticedMs,
-        hashes: lost.map(hashBidder),
-        ...(!room.isIndependent && { holdsAll: true }),
-      })
-    loss.bidders = lost
+    // Sockets fail over a second or two, and the first to fail must not stand for the room.
+    for (const id of lost) loss.bidders.add(id)
+    void this.#report({
+      saleId: sale.saleId,
+      bidders: lost.length,
+      noticedMs: loss.noticedMs,
+      hashes: lost.map(hashBidder),
+      ...(!room.isIndependent && { holdsAll: true }),
+    })
   }
 
   #beginLoss(): Loss {
     const noticedMs = Math.floor(this.#context.clock.nowMs())
-    return { noticedMs, noticedCheck: this.#checkCount, bidders: [] }
+    return { noticedMs, noticedCheck: this.#checkCount, bidders: new Set() }
   }
 
   async #report(fields: Report): Promise<void> {

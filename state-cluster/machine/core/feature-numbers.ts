@@ -134,4 +134,6 @@ export const featureNumbers = {
   kept_results: 61,
   /** Erasure takes contact details off invoices, a single item that bears a fee counts from its close, staff can be cataloguers, and a change of settings records what changed. */
   named_acts: 62,
+  /** Lost bidders are sampled by their hashes, the single items that close first are named, and a fair warning has its lot's sequence number. */
+  fair_samples: 63,
 } as const satisfies Readonly<Record<string, number>>

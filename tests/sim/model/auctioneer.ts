@@ -70,7 +70,16 @@ function leadLot(model: Model, lot: ModelLot, sale: ModelSale, command: OfAuctio
       if (hasEnded(lot)) return over
       const { kind, text } = command
       const number = lot.id.split(':')[1]
-      model.events.push({ type: 'announced', saleId: sale.id, atMs: model.atMs, number, kind, text })
+      const warned = kind === 'fair_warning' && model.numbersWarnings ? { seq: lot.seq } : {}
+      model.events.push({
+        type: 'announced',
+        saleId: sale.id,
+        atMs: model.atMs,
+        number,
+        kind,
+        text,
+        ...warned,
+      })
       return undefined
     }
     case 'place_floor_bid': {

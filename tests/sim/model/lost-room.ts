@@ -9,6 +9,7 @@ const returnLimitMs = 5 * recoveryMs
 const renewalMs = 10_000
 const togetherMs = 5_000
 const roomSize = 20
+const sampleSize = 200
 
 type Heartbeat = Extract<Command, { type: 'conduct' }>
 type Report = Extract<Command, { type: 'report_lost_bidders' }>
@@ -40,6 +41,7 @@ interface Loss {
  */
 export class LostRooms {
   isOn = false
+  takesSample = false
   #hold: Hold | undefined
   #lostMs = 0
   #losses: Loss[] = []
@@ -55,9 +57,11 @@ export class LostRooms {
     if (!this.isOn || bidders.length === 0) return
     const together = this.#losses.filter((one) => !one.counts || Math.abs(atMs - one.atMs) <= togetherMs)
     const known = together.find((one) => one.saleId === saleId)
-    if (known !== undefined && atMs <= known.atMs && bidders.every((one) => known.bidders.has(one))) return
+    const all = [...new Set([...(known?.bidders ?? []), ...bidders])]
+    const sample = (this.takesSample ? all.toSorted((x, y) => x - y) : all).slice(0, sampleSize)
+    if (known !== undefined && atMs <= known.atMs && sample.every((one) => known.bidders.has(one))) return
 
-    const own = { saleId, bidders: new Set([...(known?.bidders ?? []), ...bidders]) }
+    const own = { saleId, bidders: new Set(sample) }
     const parts = [...together.filter((one) => one !== known), own]
     const counts = new Set(parts.flatMap((part) => [...part.bidders])).size >= roomSize
     const latestMs = Math.max(atMs, ...together.map((one) => one.atMs))
@@ -149,7 +153,8 @@ export class LostRooms {
 
   /** The fields of a heartbeat's reply that are about bidders. */
   ask(model: Model): object {
-    if (!this.isOn) return {}
+    const sampling = this.takesSample ? { takesSample: true } : {}
+    if (!this.isOn) return sampling
     const followed = this.#losses.filter(({ counts, isBack }) => counts && !isBack)
     const missing = {
       lostAtMs: Math.max(...followed.map(({ atMs }) => atMs)),
@@ -162,6 +167,7 @@ export class LostRooms {
     const unreachableItems = [...new Set(held.filter((lot) => !model.sales.ofLot(lot)).map(({ id }) => id))]
     return {
       takesBidders: true,
+      ...sampling,
       ...(followed.length > 0 && { missing }),
       ...(hold && { awaitsVisitor: true }),
       ...(hold?.isOverdue === false && { loss: { sinceMs: hold.sinceMs, lostAtMs: this.#lostMs } }),

@@ -42,10 +42,30 @@ export type SentAway = ValueOf<typeof sentAway>
 
 /** The fewest bidders, on all servers together, whose loss counts as a failure. */
 export const lostBiddersMin = 20
-/** A larger loss is judged by this many bidders. */
+/**
+ * A larger loss is judged by this many bidders. If a third of the room is back, half of such a sample is five standard
+ * deviations away. Each of them adds five bytes to every heartbeat.
+ */
 export const followedBiddersMax = 200
 /** Reports that are at most this far apart describe one loss. */
 export const sameLossMs = 5_000
+
+/**
+ * Returns the smallest `followedBiddersMax` different hashes, in rising order. The result does not depend on who came first,
+ * and the sample of several servers' samples is the sample of all their bidders.
+ */
+export function sampleHashes(hashes: Iterable<number>): number[] {
+  const sample: number[] = []
+  for (const hash of hashes) {
+    if (hash > (sample[followedBiddersMax - 1] ?? Number.POSITIVE_INFINITY)) continue
+    const place = sample.findLastIndex((kept) => kept < hash) + 1
+    if (sample[place] === hash) continue
+
+    sample.splice(place, 0, hash)
+    if (sample.length > followedBiddersMax) sample.pop()
+  }
+  return sample
+}
 
 /** A loss of bidders that makes the deployment unreachable. */
 export const loss = record('loss', {
@@ -85,6 +105,8 @@ export const conducted = accepted('conducted', 49, {
   loss: added(loss),
   /** Heartbeats should say which of these bidders are connected to the server, and have answered since `lostAtMs`. */
   missing: added(record('missing bidders', { lostAtMs: count, bidders: list(count) })),
+  /** Heartbeats may name `followedBiddersMax` connected bidders, and not only `lostBiddersMin`. Needs the feature `fair_samples`. */
+  takesSample: added(mark),
 })
 
 /** The lease's holder until `untilMs` (cluster time), which may not be the monitor that asked. */

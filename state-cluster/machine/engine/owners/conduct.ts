@@ -50,7 +50,7 @@ export const conductCommand = declareCommand('conduct', 49, {
   arrived: added(movingBidders),
   /** When a bidder last reached this server (cluster time), if the last reply had `awaitsVisitor`. */
   visitedAtMs: added(count),
-  /** Up to `lostBiddersMin` of the bidders who are connected to this server, or were when it began to stop. */
+  /** A sample of the bidders who are connected to this server, or were when it began to stop. */
   bidders: added(movingBidders),
   /** The server has stalled since its last heartbeat, so it may have missed the loss of a room. */
   hasStalled: added(mark),
@@ -139,16 +139,18 @@ function askForReport(
 /** The fields of a reply that say what waits for a bidder, and what the next heartbeat should report of bidders. */
 function askForBidders({ state }: ApplyContext): Omit<Conducted, 'atMs' | 'more' | 'ok' | 'type'> {
   const takesBidders = state.group.has('unreachable') || undefined
+  const takesSample = state.group.has('fair_samples') || undefined
   const missing = findMissing(state)
   const waits = listOpenWaits(state)
   const isWaiting = waits.length > 0 || state.recovery.roomHolds?.some(({ stage }) => stage !== 'visited')
-  if (!isWaiting && missing === undefined) return compact({ takesBidders })
+  if (!isWaiting && missing === undefined) return compact({ takesBidders, takesSample })
 
   // A wait that covers no new lots is too old to begin anywhere else.
   const ofAll = waits.find(({ lastOrdinal, saleId }) => saleId === undefined && lastOrdinal === undefined)
   const { items, sales } = listWaitingLots(state)
   return compact({
     takesBidders,
+    takesSample,
     missing,
     awaitsVisitor: isWaiting || undefined,
     unreachableSales: sales.length > 0 ? sales.map(({ saleId }) => saleId) : undefined,

@@ -24,6 +24,7 @@ import {
   lostBiddersMin,
   movingBiddersMax,
   sameLossMs,
+  sampleHashes,
 } from './commands.ts'
 import {
   addEarlierLoss,
@@ -52,6 +53,10 @@ interface Vanished {
 const findWaitScope = ({ isApart, saleId }: Pick<Vanished, 'isApart' | 'saleId'>): SaleId | undefined =>
   isApart && saleId
 
+function chooseFollowed({ group }: DomainState, hashes: readonly number[]): number[] {
+  return group.has('fair_samples') ? sampleHashes(hashes) : [...new Set(hashes)].slice(0, followedBiddersMax)
+}
+
 /** A repeated call changes nothing. */
 export function addLostBidders(state: DomainState, vanished: Vanished): void {
   const { hashes, isApart, lostAtMs, saleId, seenMs } = vanished
@@ -70,8 +75,9 @@ export function addLostBidders(state: DomainState, vanished: Vanished): void {
       (one.stage === 'few' || Math.abs(lostAtMs - one.lostAtMs) <= sameLossMs),
   )
   const known = together.find((one) => one.saleId === saleId)
-  const bidders = [...new Set([...(known?.bidders ?? []), ...hashes])].slice(0, followedBiddersMax)
-  if (known?.bidders.length === bidders.length && lostAtMs <= known.lostAtMs) return
+  const bidders = chooseFollowed(state, [...(known?.bidders ?? []), ...hashes])
+  const followed = new Set(known?.bidders)
+  if (known !== undefined && lostAtMs <= known.lostAtMs && bidders.every((one) => followed.has(one))) return
 
   const own = compact({ saleId, isApart, bidders, seenMs: Math.max(known?.seenMs ?? 0, seenMs) })
   const parts = [...together.filter((one) => one !== known), own]

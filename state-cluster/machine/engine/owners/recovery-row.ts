@@ -48,6 +48,8 @@ const departure = record('departure', {
   bidders: list(count),
   /** Those that its last heartbeat named as able to end a wait. Needs the feature `unreachable`. */
   visitors: added(list(count)),
+  /** All that it named, whether they have arrived or not. Needs the feature `fair_samples`. */
+  sample: added(list(count)),
 })
 
 /** How many lots of sales, and how many other auctions, an interruption has moved by whole days. */
@@ -243,7 +245,7 @@ export class Recovery extends Stored {
   }
 
   /** Adds the bidders that a stopping server has sent away, and removes those who have arrived at another. */
-  noteMoves(atMs: number, { arrived, bidders: connected = [], sentAway }: Moves): void {
+  noteMoves(atMs: number, { arrived, bidders: connected = [], sentAway }: Moves, keepsSample: boolean): void {
     if (arrived === undefined && sentAway === undefined) return
     const { sinceMs = atMs, untilMs = 0, bidders = [], visitors: before = [] } = this.departure ?? {}
 
@@ -252,16 +254,23 @@ export class Recovery extends Stored {
     for (const bidder of sentAway?.bidders ?? []) missing.add(bidder)
 
     const dueMs = sentAway === undefined ? untilMs : Math.max(untilMs, atMs + sentAway.withinMs)
-    const visitors = [...new Set([...before, ...(sentAway ? connected : [])])].filter((one) =>
-      missing.has(one),
-    )
+    const named = sentAway ? connected : []
+    const visitors = [...new Set([...before, ...named])].filter((one) => missing.has(one))
+    const sample = keepsSample ? [...new Set([...(this.departure?.sample ?? before), ...named])] : []
     const departure = {
       sinceMs,
       untilMs: dueMs,
       bidders: [...missing],
       ...(visitors.length > 0 && { visitors }),
+      ...(sample.length > 0 && { sample }),
     }
     this.change({ departure: missing.size === 0 ? undefined : departure })
+  }
+
+  /** The named bidders of stopping servers who have not arrived, if they are the majority. Any large room has twenty locked phones. */
+  listStranded(): readonly number[] {
+    const { sample = [], visitors = [] } = this.departure ?? {}
+    return visitors.length > sample.length / 2 ? visitors : []
   }
 
   /** Closes have moved by whole days, and the staff's time to choose another close begins. */

@@ -155,8 +155,7 @@ export function loseServer(context: ApplyContext, server: Server): void {
   if (findRecoveryMs(state) === 0) return
 
   // A recovery ends the wait for bidders whom another server has sent away, so they count now.
-  const sentAway = state.recovery.departure?.visitors ?? []
-  const hashes = [...(contact.bidders ?? []), ...sentAway]
+  const hashes = [...(contact.bidders ?? []), ...state.recovery.listStranded()]
   addLostBidders(state, { hashes, seenMs: contact.heardMs, lostAtMs: context.atMs })
 
   // A server that fails again while clients are reconnecting may not have counted them yet.

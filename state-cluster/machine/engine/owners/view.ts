@@ -28,7 +28,7 @@ export type OwnerView = ValueOf<typeof ownerView>
 
 const wait = {
   sinceMs: count,
-  /** Present once a bidder has come: lots wait for the others until this time at most. */
+  /** Present once a bidder has come: the earliest time at which a lot can close while most of the others are missing. */
   limitMs: added(count),
 }
 

@@ -11,7 +11,7 @@ import type { Auction } from '../auctions/auction.ts'
 import { listUnseenRooms } from './earlier-room-waits.ts'
 import { listUnseenMoves } from './long-interruption.ts'
 import type { LostGroup } from './recovery-row.ts'
-import { findRecoveryMs, findReturnLimitMs } from './recovery-time.ts'
+import { findAllowanceMs, findRecoveryMs, findReturnLimitMs } from './recovery-time.ts'
 import { covers, listDueBefore, listOpenWaits } from './unreachable.ts'
 
 /** The most single items that the operator is told of by name. */
@@ -20,7 +20,7 @@ const namedItemsMax = 20
 interface Wait {
   /** The time of the first loss. */
   readonly sinceMs: number
-  /** Present once a bidder has come: lots wait for the others until this time at most. */
+  /** Present once a bidder has come: the earliest time at which a lot can close while most of the others are missing. */
   readonly limitMs?: number
 }
 
@@ -58,7 +58,7 @@ function* listLongWaits(state: DomainState): Generator<[Wait, Auction[]]> {
   }
 }
 
-/** Lists what the operator must hear of. A wait for the first bidder comes before a wait for the missing ones, and an older wait before a newer. */
+/** Lists what the operator must hear of. Of too many single items, it names those that can close first. */
 export function listWaitingLots(state: DomainState): WaitingLots {
   const sales = new Map<SaleId, Wait>(
     listUnseenRooms(state).map(({ saleId, sinceMs }) => [saleId, { sinceMs }]),
@@ -69,17 +69,29 @@ export function listWaitingLots(state: DomainState): WaitingLots {
     for (const lot of due.sort((x, y) => x.ordinal - y.ordinal)) {
       if (lot.terms.isLive) continue
       const sale = state.sales.ofLot(lot)
-      if (sale !== undefined) sales.set(sale.id, chooseWait(sales.get(sale.id), wait))
-      else if (items.size < namedItemsMax) items.set(lot.id, chooseWait(items.get(lot.id), wait))
+      const own = narrowWait(state, wait, lot)
+      if (sale === undefined) items.set(lot.id, chooseWait(items.get(lot.id), own))
+      else sales.set(sale.id, chooseWait(sales.get(sale.id), own))
     }
 
+  const named = [...items]
+  if (state.group.has('fair_samples')) named.sort(([, x], [, y]) => (x.limitMs ?? 0) - (y.limitMs ?? 0))
   return {
     sales: [...sales].map(([saleId, wait]) => compact({ saleId, ...wait })),
-    items: [...items].map(([auctionId, wait]) => compact({ auctionId, ...wait })),
+    items: named.slice(0, namedItemsMax).map(([auctionId, wait]) => compact({ auctionId, ...wait })),
   }
 }
 
+/** A lot closes before the wait's limit if earlier waits have used up its allowance, and after it if it is due later anyway. */
+function narrowWait(state: DomainState, wait: Wait, lot: Auction): Wait {
+  if (wait.limitMs === undefined) return wait
+  const allowedMs = lot.dueMs + findAllowanceMs(state, lot, 'lost_room')
+  return { ...wait, limitMs: Math.max(lot.dueMs, Math.min(wait.limitMs, allowedMs)) }
+}
+
+/** The oldest wait for a first bidder comes first, and then the earliest close. `listLongWaits` yields the former first. */
 function chooseWait(known: Wait | undefined, next: Wait): Wait {
   if (known === undefined) return next
-  return next.limitMs === undefined && next.sinceMs < known.sinceMs ? next : known
+  if (next.limitMs === undefined) return next.sinceMs < known.sinceMs ? next : known
+  return known.limitMs !== undefined && next.limitMs < known.limitMs ? next : known
 }

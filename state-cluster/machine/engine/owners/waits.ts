@@ -57,7 +57,7 @@ export function followReport(
   if (reason !== reasonBefore) state.changes.touch(recovery)
   if (findRecoveryMs(state) === 0) return
 
-  recovery.noteMoves(atMs, heartbeat)
+  recovery.noteMoves(atMs, heartbeat, state.group.has('fair_samples'))
   judgeDeparture(context)
   renewWait(context)
   if (reasonBefore === undefined || reason !== undefined) return
@@ -105,7 +105,7 @@ function judgeDeparture(context: ApplyContext, commands?: readonly Command[]): v
 
   // Without a live server nobody can arrive, and the recovery begins when one registers.
   if (state.servers.liveCount === 0) return
-  addLostBidders(state, { hashes: departure.visitors ?? [], seenMs: departure.sinceMs, lostAtMs: atMs })
+  addLostBidders(state, { hashes: state.recovery.listStranded(), seenMs: departure.sinceMs, lostAtMs: atMs })
   beginRecovery(context, true)
   countOwnersOutages(context)
   continueRecovery(context, commands)

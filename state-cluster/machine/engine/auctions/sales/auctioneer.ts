@@ -273,6 +273,7 @@ const announceCommand = declareCommand('announce', 120, {
         return refuse('terms_invalid')
       const lot = lotOfId(id)
       if (kind === 'note' && lot !== undefined) showNote(context, auction, lot.number, text)
+      const hasSeq = kind === 'fair_warning' && context.state.group.has('fair_samples')
       if (lot !== undefined)
         context.publish({
           type: 'announced',
@@ -281,6 +282,7 @@ const announceCommand = declareCommand('announce', 120, {
           number: lot.number,
           kind,
           text,
+          ...(hasSeq && { seq: auction.seq }),
         })
       return undefined
     })

@@ -99,6 +99,8 @@ const announced = saleEvent('announced', 115, {
   number: text(16),
   kind: word({ fair_warning: 1, note: 2 }),
   text: text(),
+  /** The lot's `seq` at a fair warning. Needs the feature `fair_samples`. */
+  seq: added(count),
 })
 
 /** Tells after-sale services of a change to a bidder's deposit. */
