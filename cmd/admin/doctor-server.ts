@@ -94,7 +94,7 @@ export async function checkServer(url: string, data: string, io: Io): Promise<re
     ...judgeDrill(backup?.drill),
     ...judgeClearing(clearing),
     ...(failed.has('/house/servers') ? [clusterUnknown] : judgeCluster(servers?.cluster, checks)),
-    ...(servers?.groups ?? []).flatMap(({ unreachableSales = [] }) => unreachableSales.map(judgeUnreachable)),
+    ...(servers?.groups ?? []).flatMap(listWaiting).map(judgeUnreachable),
     ...(open?.incidents ?? []).map(judgeIncident),
     ...(unfinished?.work ?? []).map(judgeWork),
     ...(unsent?.refunds ?? []).map(judgeUnsentRefund),
@@ -144,16 +144,30 @@ function judgeCluster(view: ClusterView | undefined, checks: readonly Finding[])
   return findings.map((one) => ({ ...one, text: one.text.replace(/\p{C}/gu, '') }))
 }
 
-type UnreachableSale = NonNullable<ServersBody['groups'][number]['unreachableSales']>[number]
+type Group = ServersBody['groups'][number]
+type Waiting = NonNullable<Group['unreachableItems' | 'unreachableSales']>[number]
 
-function judgeUnreachable({ saleId, since, waitsUntil }: UnreachableSale): Finding {
+function listWaiting({ unreachableItems = [], unreachableSales = [] }: Group): Waiting[] {
+  return [...unreachableSales, ...unreachableItems]
+}
+
+function judgeUnreachable(waiting: Waiting): Finding {
+  const { since, waitsUntil } = waiting
   const format = (atMs: number): string => new Date(atMs).toISOString()
-  const loss = `the sale ${saleId} is held: it lost its bidders at ${format(since)}`
+  const [subject, outlook] =
+    'saleId' in waiting
+      ? [`the sale ${waiting.saleId}`, 'its timed lots move to a later day']
+      : [
+          `the item ${waiting.auctionId}`,
+          'it moves to a later day, or closes if it was planned for less than a day',
+        ]
+
+  const loss = `${subject} is held: it lost its bidders at ${format(since)}`
   const advice = 'Check your proxy and your network'
   const text =
     waitsUntil === undefined
-      ? `${loss}, and no bidder has reached a server since. ${advice}. If nobody comes by ${format(since + longInterruptionMs)}, its timed lots move to a later day`
-      : `${loss}, and most of them are still missing. ${advice}. Its lots wait until ${format(waitsUntil)} at most, so pause the sale if bidders cannot open the site`
+      ? `${loss}, and no bidder has reached a server since. ${advice}. If nobody comes by ${format(since + longInterruptionMs)}, ${outlook}`
+      : `${loss}, and most of them are still missing. ${advice}. Bidding can close without them from ${format(waitsUntil)}, so pause it before then if bidders cannot open the site`
   return { name: 'unreachable', state: 'fault', text }
 }
 

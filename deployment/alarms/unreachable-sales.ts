@@ -31,7 +31,7 @@ const words = {
     missing: (since: string) =>
       `Bidders lost their connections on ${since}, and most of them are still missing. Check your proxy, your network and the site’s address.`,
     pause: (until: string) =>
-      `Lots wait for them until ${until} at most, and then close as usual. If bidders cannot open the site, pause the bidding now.`,
+      `Lots can close without them from ${until}. If bidders cannot open the site, pause the bidding now.`,
     closedSubject: (title: string) => `Bidding on ${title} has closed while bidders were missing`,
     closed: (title: string, since: string) =>
       `Bidders lost their connections on ${since}. Most of them had not returned when bidding on ${title} began to close.`,
@@ -52,7 +52,7 @@ const words = {
     missing: (since: string) =>
       `Los postores perdieron la conexión el ${since}, y la mayoría aún no ha vuelto. Revisa el proxy, la red y la dirección del sitio.`,
     pause: (until: string) =>
-      `Los lotes los esperan como mucho hasta el ${until}, y luego cierran como siempre. Si los postores no pueden abrir el sitio, pausa las pujas ahora.`,
+      `Los lotes pueden cerrar sin ellos a partir del ${until}. Si los postores no pueden abrir el sitio, pausa las pujas ahora.`,
     closedSubject: (title: string) => `Las pujas de ${title} han cerrado mientras faltaban postores`,
     closed: (title: string, since: string) =>
       `Los postores perdieron la conexión el ${since}. La mayoría no había vuelto cuando las pujas de ${title} empezaron a cerrar.`,

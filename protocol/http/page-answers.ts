@@ -7,7 +7,7 @@ import { z } from 'zod'
 import { buyerMatches, contactDetails } from '../auctions/buyers.ts'
 import { contactFields } from '../office/organisation.ts'
 import { clusterView } from '../operating/cluster-view.ts'
-import { count, instantMs, list, saleId, subjectId } from '../values/fields.ts'
+import { auctionId, count, instantMs, list, saleId, subjectId } from '../values/fields.ts'
 
 export const pictureStored = z.strictObject({
   url: z.string().describe('A path on this server, for `item.images`'),
@@ -93,23 +93,27 @@ export const buyerProfile = z.strictObject({
 })
 export type BuyerProfileBody = z.infer<typeof buyerProfile>
 
+const waitForBidders = {
+  since: instantMs,
+  waitsUntil: instantMs
+    .exactOptional()
+    .describe(
+      'Present once a bidder has come. The earliest time at which a lot can close while most of the others are missing',
+    ),
+}
+
 export const serversBody = z.strictObject({
   groups: list(
     z.strictObject({
       group: count,
       ready: z.boolean().describe('Whether its leader is reachable; if not, `servers` is empty'),
       servers: list(z.strictObject({ id: z.string(), status: z.string(), auctions: count })),
-      unreachableSales: list(
-        z.strictObject({
-          saleId,
-          since: instantMs,
-          waitsUntil: instantMs
-            .exactOptional()
-            .describe('Present once a bidder has come. Lots wait for the others until then at most'),
-        }),
-      )
+      unreachableSales: list(z.strictObject({ saleId, ...waitForBidders }))
         .exactOptional()
         .describe('The sales that are held because all or most of their lost bidders are missing'),
+      unreachableItems: list(z.strictObject({ auctionId, ...waitForBidders }))
+        .exactOptional()
+        .describe('The same for single items. Of more than 20, it has those that can close first'),
     }),
   ),
   cluster: clusterView.exactOptional().describe('Absent while a state node runs an older version'),

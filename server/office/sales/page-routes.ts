@@ -8,7 +8,7 @@ import type { Clock } from '../../../lib/runtime/clock.ts'
 import { detailsOf } from '../../../protocol/auctions/lot-details.ts'
 import type { ServersBody, WatchersBody } from '../../../protocol/http/page-answers.ts'
 import { type AuctionId, isId } from '../../../protocol/ids.ts'
-import { readClusterView, readOwnersIfAble, reads } from '../../../state-cluster/index.ts'
+import { compact, readClusterView, readOwnersIfAble, reads } from '../../../state-cluster/index.ts'
 import type { ClientLimits } from '../../engine/auth/client-limits.ts'
 import type { Catalogues } from '../../engine/catalogue/catalogues.ts'
 import { browsingHandlers } from '../../engine/catalogue/routes.ts'
@@ -71,12 +71,9 @@ export function pageHandlers({ clientLimits, catalogues, clock, config, members,
           status: standing,
           auctions,
         }))
-        const unreachableSales = owners?.unreachableSales?.map(({ limitMs, saleId, sinceMs }) => ({
-          saleId,
-          since: sinceMs,
-          ...(limitMs !== undefined && { waitsUntil: limitMs }),
-        }))
-        return { group: groupId, ready, servers, ...(unreachableSales && { unreachableSales }) }
+        const unreachableSales = owners?.unreachableSales?.map(describeWait)
+        const unreachableItems = owners?.unreachableItems?.map(describeWait)
+        return compact({ group: groupId, ready, servers, unreachableSales, unreachableItems })
       })
       const [listed, processes, machines] = await Promise.all([
         Promise.all(groups),
@@ -87,4 +84,13 @@ export function pageHandlers({ clientLimits, catalogues, clock, config, members,
       return jsonAnswer(200, { groups: listed, ...(view && { cluster: view }) } satisfies ServersBody)
     },
   } satisfies Partial<Handlers>
+}
+
+/** Gives a waiting sale or single item the API's names for its times. */
+function describeWait<Waiting extends { readonly sinceMs: number; readonly limitMs?: number }>({
+  limitMs,
+  sinceMs,
+  ...named
+}: Waiting): Omit<Waiting, 'limitMs' | 'sinceMs'> & { since: number; waitsUntil?: number } {
+  return { ...named, since: sinceMs, ...(limitMs !== undefined && { waitsUntil: limitMs }) }
 }
