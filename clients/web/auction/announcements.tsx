@@ -1,18 +1,17 @@
 /**
  * The auctioneer's fair warning and latest notes for a lot.
  *
- * A warning applies to one asking price, so a new bid, a retracted bid or the end of the lot clears it.
+ * A warning applies to the lot as it stood, so any later event of the lot clears it, such as a bid or a new asking price.
  * Source: spec SALE5, CLERK1.
  */
 
 import { signal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { useLayoutEffect, useMemo, useRef } from 'preact/hooks'
+import { useLayoutEffect, useMemo } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
-import type { PublicEventFrame, StreamEventBody } from '../../../protocol/socket/server-frames.ts'
+import type { StreamEventBody } from '../../../protocol/socket/server-frames.ts'
 import { isEnded } from '../../core/index.ts'
 import { t } from '../base/text.ts'
-import { useLotApp } from '../base/ui/app-context.ts'
 import { Icon } from '../base/ui/icon.tsx'
 import { momentInWords } from '../base/words.ts'
 
@@ -29,55 +28,19 @@ interface AnnouncementsProps {
   readonly auction: AuctionView
 }
 
-const clearingTypes: readonly PublicEventFrame['type'][] = ['bid_placed', 'bid_retracted', 'lot_reopened']
-
-interface EventTimes {
-  /** The number and time of the lot's latest event. */
-  seq: number
-  atMs: number
-  /** When the latest bid, retraction or reopening happened. A warning from before then no longer applies. */
-  clearedAtMs: number
-}
-
-/** Records the server's times of a lot's events, without causing a render. Snapshots and HTTP responses give no times. */
-function useEventTimes(id: AuctionView['id'] | undefined): Readonly<EventTimes> {
-  const { session } = useLotApp()
-  const times = useMemo((): EventTimes => ({ seq: -1, atMs: 0, clearedAtMs: 0 }), [id])
-  useLayoutEffect(() => {
-    if (id === undefined) return
-    return session.watch(id, (heard) => {
-      if (heard.type !== 'event') return
-      const { seq, serverTime, type } = heard.event
-      times.seq = seq
-      times.atMs = serverTime
-      if (clearingTypes.includes(type)) times.clearedAtMs = serverTime
-    })
-  }, [session, id])
-  return times
-}
-
 /**
  * The fair warning that is in force. `auction` is `undefined` while it loads.
- * Warnings and bids come on different streams, so they can arrive out of order. If a bid's event gives its time, that decides
- * which came first. Otherwise the order of arrival does.
+ * Warnings and bids come on different streams, so only the lot's sequence number says which came first.
  */
 export function useWarning(
   said: readonly Announced[],
   auction: AuctionView | undefined,
 ): Announced | undefined {
-  const seen = useRef<{ bidCount?: number; cleared?: Announced | undefined }>({}).current
-  const times = useEventTimes(auction?.id)
-  if (auction === undefined) return undefined
-
-  const hasMoved = auction.bidCount !== (seen.bidCount ?? auction.bidCount)
-  seen.bidCount = auction.bidCount
   const warning = said.findLast(({ kind }) => kind === 'fair_warning')
-  if (warning === undefined) return undefined
-
-  const isViewOlder = auction.seq <= times.seq && times.atMs < warning.serverTime
-  const isOvertaken = times.clearedAtMs > warning.serverTime || (hasMoved && !isViewOlder)
-  if (isOvertaken || isEnded(auction)) seen.cleared = warning
-  return warning === seen.cleared ? undefined : warning
+  // Fallback for release 0.13.0, whose warnings have no number. They apply to the lot as the page had it when they came.
+  const seqOnArrival = useMemo(() => auction?.seq, [warning, auction?.id])
+  if (auction === undefined || isEnded(auction)) return undefined
+  return auction.seq <= (warning?.seq ?? seqOnArrival ?? 0) ? warning : undefined
 }
 
 export function Announcements({ said, auction }: AnnouncementsProps): JSX.Element {
