@@ -56,6 +56,10 @@ x-environment: &environment
   MARTILLO_AFTER_SALE_SERVICES: orders=http://orders:7200,payments=http://payments:7200,distribution=http://distribution:7200,delivery=http://delivery:7200,reporting=http://reporting:7200
   MARTILLO_PULSAR_URL: ${MARTILLO_PULSAR_URL:-}
 
+x-state-environment: &state-environment
+  <<: *environment
+  HOLD_MARTILLO_UPGRADE: ${HOLD_MARTILLO_UPGRADE:-}
+
 x-server-environment: &server-environment
   <<: [*environment, *site]
   MARTILLO_PUBLIC_URL: ${MARTILLO_PUBLIC_URL:-http://127.0.0.1:8081}
@@ -97,15 +101,15 @@ services:
 
   state-1:
     <<: *state
-    environment: { <<: *environment, MARTILLO_NODE_ID: 1, MARTILLO_PORT: 7000 }
+    environment: { <<: *state-environment, MARTILLO_NODE_ID: 1, MARTILLO_PORT: 7000 }
     volumes: ["state-1:/data"]
   state-2:
     <<: *state
-    environment: { <<: *environment, MARTILLO_NODE_ID: 2, MARTILLO_PORT: 7000 }
+    environment: { <<: *state-environment, MARTILLO_NODE_ID: 2, MARTILLO_PORT: 7000 }
     volumes: ["state-2:/data"]
   state-3:
     <<: *state
-    environment: { <<: *environment, MARTILLO_NODE_ID: 3, MARTILLO_PORT: 7000 }
+    environment: { <<: *state-environment, MARTILLO_NODE_ID: 3, MARTILLO_PORT: 7000 }
     volumes: ["state-3:/data"]
 
   monitor-1:

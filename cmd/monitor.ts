@@ -7,6 +7,7 @@
  *
  * Source: docs/internals/design.md, "Owners, the monitor, and fencing".
  */
+
 import { randomBytes } from 'node:crypto'
 import {
   countReassignments,
@@ -27,6 +28,7 @@ import {
   tlsSection,
   warnIfOpen,
 } from '../deployment/process/settings.ts'
+import { upgradeSection } from '../deployment/upgrade/settings.ts'
 import { configSection, integer, type LoadedConfig, text } from '../lib/runtime/config.ts'
 import { type StartService, startServices } from '../lib/runtime/services.ts'
 import type { Address } from '../lib/wire/stream.ts'
@@ -59,6 +61,7 @@ const sections = {
   link: stateNodesSection,
   secret: secretSection,
   tls: tlsSection,
+  upgrade: upgradeSection,
 }
 
 /** A monitor that stops has only connections to close. */
@@ -104,6 +107,7 @@ async function startParts(
         timing: createTiming(clock, config.process),
         instance: monitorId,
         principal: `monitor:${config.monitor.monitorId}`,
+        hold: config.upgrade.holdUpgrade,
         limits,
         fault: linkFault(logger, clock),
       }),

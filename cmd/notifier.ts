@@ -21,6 +21,7 @@ import {
   stateNodesSection,
   tlsSection,
 } from '../deployment/process/settings.ts'
+import { upgradeSection } from '../deployment/upgrade/settings.ts'
 import { ConfigError, configSection } from '../lib/runtime/config.ts'
 import { loggedTraces } from '../lib/runtime/logged-traces.ts'
 import { startServices } from '../lib/runtime/services.ts'
@@ -49,6 +50,7 @@ export const notifierRole = defineRole({
     secret: secretSection,
     link: stateNodesSection,
     tls: tlsSection,
+    upgrade: upgradeSection,
     backup: drillSection,
   },
   logLevel: 'info',

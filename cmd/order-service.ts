@@ -30,6 +30,7 @@ import {
   stateNodesSection,
   tlsSection,
 } from '../deployment/process/settings.ts'
+import { upgradeSection } from '../deployment/upgrade/settings.ts'
 import { ConfigError, configSection, integer, type LoadedConfig, text } from '../lib/runtime/config.ts'
 import { type StartService, startServices } from '../lib/runtime/services.ts'
 import { type TcpOptions, tcpDial } from '../lib/wire/tcp.ts'
@@ -55,7 +56,13 @@ const sections = {
   services: servicesSection,
   backup: drillSection,
 }
-const ordersSections = { ...sections, link: stateNodesSection, secret: secretSection, tls: tlsSection }
+const ordersSections = {
+  ...sections,
+  link: stateNodesSection,
+  secret: secretSection,
+  tls: tlsSection,
+  upgrade: upgradeSection,
+}
 
 type Options = RoleOptions<LoadedConfig<typeof sections>>
 type Link = Awaited<ReturnType<typeof openLink>>
@@ -167,6 +174,7 @@ async function openLink(start: StartService, options: RoleOptions<LoadedConfig<t
         timing: createTiming(clock, config.process),
         instance: `orders.${randomBytes(4).toString('hex')}`,
         principal: ordersPrincipal,
+        hold: config.upgrade.holdUpgrade,
         limits: { startTimeoutMs: config.link.stateWaitMs },
         fault: linkFault(logger, clock),
       }),

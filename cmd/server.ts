@@ -150,6 +150,7 @@ async function startParts(
         timing: createTiming(clock, config.process),
         instance,
         principal: `server:${config.server.serverId}`,
+        hold: config.upgrade.holdUpgrade,
         limits: { startTimeoutMs: config.link.stateWaitMs },
         fault: linkFault(logger, clock),
         count: linkCounter(metrics),

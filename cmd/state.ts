@@ -24,6 +24,7 @@ import {
   tlsSection,
   warnIfOpen,
 } from '../deployment/process/settings.ts'
+import { upgradeSection } from '../deployment/upgrade/settings.ts'
 import {
   type ConfigOf,
   configSection,
@@ -112,6 +113,7 @@ export const stateSections = {
   traces: tracesSection,
   secret: secretSection,
   tls: tlsSection,
+  upgrade: upgradeSection,
 }
 
 /** `1=host:port`. */
@@ -297,6 +299,7 @@ function nodeOptions(
       acceptClock,
       opensLedger: config.state.ledger,
     },
+    hold: config.upgrade.holdUpgrade,
     tcp: own.tcp,
     onProgress,
     onFatal: own.onFatal,

@@ -32,6 +32,7 @@ export const startSingleServer: StartTopology = async (start, options, onTraces)
         clock,
         groupCount,
         holdsFloor: true,
+        hold: config.upgrade.holdUpgrade,
         lastNodeId: await prepareAlone(options),
         settings: { acceptClock, opensLedger: config.state.ledger },
         onRare,

@@ -48,6 +48,7 @@ export function buyersIn(cluster: Cluster, places: PicturePlaces = {}): BuyerSou
 interface LinkParts {
   readonly config: KeySettings & {
     readonly process: { readonly timeoutScale: number }
+    readonly upgrade: { readonly holdUpgrade: string | undefined }
     readonly link: ConfigOf<typeof stateNodesSection.settings>
   }
   readonly clock: Clock
@@ -119,6 +120,7 @@ async function connect({ clock, config, logger }: LinkParts, closing: AbortSigna
     timing: createTiming(clock, config.process),
     instance: `notifier.${randomBytes(4).toString('hex')}`,
     principal: notifierPrincipal,
+    hold: config.upgrade.holdUpgrade,
     limits: { startTimeoutMs: config.link.stateWaitMs },
   }).catch((error: unknown) => {
     keys.end()

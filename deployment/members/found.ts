@@ -62,6 +62,7 @@ export async function foundCluster(
     groupCount: config.state.groupCount,
     lastNodeId: earlier?.nodeId,
     holdsFloor: true,
+    hold: config.upgrade.holdUpgrade,
     settings: { acceptClock: config.state.acceptClock, opensLedger: config.state.ledger },
     onMigrated: (facts) => logger.warn('data_migrated', { ...facts }),
     onProgress,

@@ -13,6 +13,8 @@ export interface ReplicaSettings {
   readonly timeoutScale: number
   readonly acceptClock: boolean
   readonly opensLedger: boolean
+  /** The value of `HOLD_MARTILLO_UPGRADE`. */
+  readonly hold?: string | undefined
 }
 
 export interface Failure {

@@ -129,7 +129,7 @@ async function openNode(
   { directory, network, port }: Presence,
 ): Promise<ResumingNode> {
   const { logger, parent, settings, timing } = context
-  const { acceptClock, dataDir, opensLedger } = settings
+  const { acceptClock, dataDir, hold, opensLedger } = settings
   const { cluster, groupCount, members, nodeId, stage } = directory.read()
   const onRare = rareEvents({ ...context, clock: timing.clock })
   async function explain(error: unknown): Promise<unknown> {
@@ -151,6 +151,7 @@ async function openNode(
       network: { dial: network.dial('state'), listen: port.listen('state') },
       timing,
       settings: { acceptClock, opensLedger, promotesInPairs: true },
+      hold,
       note: (event, facts) => logger[/^(clock|house_time)/.test(event) ? 'warn' : 'info'](event, facts),
       onProgress: (progress) => parent.send({ type: 'progress', progress }),
       onTraces: (...traced) => parent.send({ type: 'traces', traced }),

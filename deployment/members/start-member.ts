@@ -38,6 +38,7 @@ export async function startMember(
     timeoutScale: config.process.timeoutScale,
     acceptClock: config.state.acceptClock,
     opensLedger: config.state.ledger,
+    hold: config.upgrade.holdUpgrade,
   }
   const child = await start({
     ...deadlines,

@@ -89,6 +89,7 @@ const allOn = [knownFeatures, knownFeatures, knownFeatures]
 test.each<[string, (scene: Scene) => void]>([
   ['an older process', (scene) => scene.processes.push({ name: 'server:b', features: floorFeatures })],
   ['a node that is down', (scene) => scene.processes.push({ name: 'state:2' })],
+  ['the hold of another process', (scene) => scene.processes.push({ ...upgraded, hold: oldestPeer.release })],
   ['a lost connection', (scene) => Object.assign(scene, { isReadable: false })],
 ])('COMPAT15: a cluster switches after ten minutes, which %s starts again', async (_, disturb) => {
   const scene = createScene()
@@ -105,6 +106,21 @@ test.each<[string, (scene: Scene) => void]>([
   await scene.pass(4_000)
   expect(scene.features).toEqual(allOn)
 })
+
+test.each([
+  [oldestPeer.release, allOff, 'held'],
+  ['0.9.0', allOn, undefined],
+])(
+  'COMPAT15: a hold for release %s in any one process counts as if all had it',
+  async (hold, features, cause) => {
+    const scene = createScene()
+    scene.processes.push({ name: 'server:b', features: knownFeatures, hold })
+    const job = await startSwitch(scene)
+    await scene.pass(11 * minuteMs)
+    expect(scene.features).toEqual(features)
+    await expect.poll(() => job.readWait()?.cause).toBe(cause)
+  },
+)
 
 test('COMPAT16: it names an older process, and is overdue after a day', async () => {
   const scene = createScene()

@@ -35,7 +35,7 @@ export interface FeatureSwitchOptions {
   readonly cluster: Pick<Cluster, 'groups' | 'processes' | 'propose' | 'read'>
   /** Whether the deployment has other processes, which must first run this release for a while. */
   readonly isShared: boolean
-  /** The value of `HOLD_MARTILLO_UPGRADE`. */
+  /** This process's value of `HOLD_MARTILLO_UPGRADE`. The cluster has those of the others. */
   readonly hold: string | undefined
   readonly dataDir: string
   readonly drill: Pick<Drill, 'isInDoubt' | 'reason'>
@@ -136,7 +136,15 @@ export class FeatureSwitch {
     if (isHoldInForce(hold)) return this.#waitFor('held', hold)
     if (!isShared) return true
 
-    const outdated = await nameOutdatedProcesses(cluster)
+    const processes = await cluster.processes()
+    const otherHold = processes.map((one) => one.hold).find(isHoldInForce)
+    if (otherHold !== undefined) {
+      // The ten minutes then also bridge a restart of the process that has the hold.
+      this.#due = undefined
+      return this.#waitFor('held', otherHold)
+    }
+
+    const outdated = nameOutdatedProcesses(processes)
     if (outdated !== undefined) {
       this.#due = undefined
       return this.#waitFor('outdated', outdated)

@@ -5,12 +5,15 @@ import { oldestPeer } from '../../lib/wire/oldest-peer.ts'
 export const upgradeSection = configSection('upgrade', {
   holdUpgrade: {
     is: text()
-      .refine((value) => /^\d+\.\d+\.\d+$/.test(value), `must be a release, such as ${oldestPeer.release}`)
+      .refine(
+        (value) => /^\d{1,9}\.\d{1,9}\.\d{1,9}$/.test(value),
+        `must be a release, such as ${oldestPeer.release}`,
+      )
       .optional(),
     // The previous release must start with it too, and refuses a `MARTILLO_` variable that it does not know.
     env: 'HOLD_MARTILLO_UPGRADE',
     scope: 'machine',
-    doc: 'The release to which you want to be able to go back. While every server has this, the next release leaves its new features off. Later releases ignore it',
+    doc: 'The release to which you want to be able to go back. While any process has this, the next release leaves its new features off. A later release refuses to start on data that the named one can still open, and otherwise ignores it',
   },
 })
 

@@ -17,8 +17,9 @@ import { type Bytes, createFolder, publishFile, streamOf, unlessAbsent } from '.
 import { readSwitchState } from './features.ts'
 
 const dayMs = 86_400_000
+const mebibyte = 2 ** 20
 /** A backup gives up before it takes the space that bids need. */
-const reserveBytes = 128 * 2 ** 20
+const reserveBytes = 128 * mebibyte
 
 interface UpgradeOptions {
   readonly archives: DownloadOptions
@@ -133,12 +134,28 @@ export class UpgradeBackup {
     return path
   }
 
+  /** Once the space has run out, it reads the rest without writing it, so that the error can name the whole size. */
   async *#whileThereIsSpace(body: Bytes): Bytes {
+    const freeBytes = await this.#readFreeBytes()
+    let neededBytes = reserveBytes
+    let fits = true
     for await (const chunk of body) {
-      const { bavail, bsize } = await statfs(this.#folder)
-      if (bavail * bsize < reserveBytes) throw new Error('the disk is nearly full')
-      yield chunk
+      neededBytes += chunk.length
+      fits &&= (await this.#readFreeBytes()) - chunk.length >= reserveBytes
+      if (fits) yield chunk
     }
+    if (fits) return
+
+    const needed = `${Math.ceil(neededBytes / mebibyte)} MiB`
+    const free = `${Math.floor(freeBytes / mebibyte)} MiB`
+    throw new Error(
+      `the disk is nearly full: the backup needs ${needed} of free space, and there are ${free}`,
+    )
+  }
+
+  async #readFreeBytes(): Promise<number> {
+    const { bavail, bsize } = await statfs(this.#folder)
+    return bavail * bsize
   }
 
   /** The files hold personal data, so they are kept as long as the continuous backup, and at least a day. */

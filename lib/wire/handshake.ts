@@ -2,7 +2,8 @@
  * The handshake's messages, and the checks that decide whether to refuse the other side.
  *
  *     greeting: [magic, versionMin, version, nonce, has a secret]
- *     hello:    [role, clusterId, nodeId, instance, settingsHash, incarnation, serverId, principal, memberAsOf, features]
+ *     hello:    [role, clusterId, nodeId, instance, settingsHash, incarnation, serverId, principal, memberAsOf, features,
+ *                servesCalls, hold]
  *     refusal:  [code, reason]
  *
  * greeting.ts defines their order. The magic and the versions come first in every version, so that an
@@ -77,6 +78,10 @@ export interface Hello {
   readonly memberAsOf?: readonly number[]
   /** The feature numbers that a state node's or link client's version knows. Absent means none. */
   readonly features?: readonly number[]
+  /** Never sent. Release 0.13.0 decodes a flag in this place, so later fields must follow it. */
+  readonly servesCalls?: boolean
+  /** The release to which this process keeps the way back, which keeps the deployment's new features off. */
+  readonly hold?: string
 }
 
 /** The identity that a side claims, as certificates name it: `state:1`, `server:NAME`, `monitor:NAME` or `tool:NAME`. */
@@ -172,6 +177,8 @@ const helloCodec: Codec<Hello> = message('hello', {
   principal: optional(text(160)),
   memberAsOf: optional(list(count)),
   features: added(list(count)),
+  servesCalls: added(flag),
+  hold: added(text(64)),
 })
 
 export function encodeHello(hello: Hello): Uint8Array {

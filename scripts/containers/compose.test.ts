@@ -98,7 +98,7 @@ test('compose.yaml passes the public URL, mail, Stripe and the hold to the servi
   expect(listUsers('MARTILLO_PUBLIC_URL')).toEqual(servers)
   expect(listUsers('MARTILLO_SMTP_URL')).toEqual([...servers, 'notifier'])
   expect(listUsers('MARTILLO_STRIPE_KEY')).toEqual([...servers, 'payments'])
-  expect(listUsers('HOLD_MARTILLO_UPGRADE')).toEqual(servers)
+  expect(listUsers('HOLD_MARTILLO_UPGRADE').toSorted()).toEqual([...servers, 'state-1', 'state-2', 'state-3'])
 })
 
 test("the cluster's servers share their pictures, and state nodes accept the names that backups use", () => {

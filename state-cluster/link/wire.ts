@@ -260,7 +260,9 @@ const statusCodec: Codec<ClusterStatus> = message('status', {
 export const statusAnswer = message('status', { status: statusCodec, members: list(member, membersMax) })
 
 /** The node's connected clients, each with the features that its version knows. */
-export const clientsAnswer = list(message('client', { name: text(160), features: list(count) }))
+export const clientsAnswer = list(
+  message('client', { name: text(160), features: list(count), hold: added(text(64)) }),
+)
 
 /** `undefined`: the group does not wait at a failed entry. */
 export const standstillAnswer: Codec<Standstill | undefined> = optional(

@@ -190,6 +190,7 @@ export async function openNode(options: StateNodeOptions): Promise<OpenNode> {
       return node?.identities.memberAsOf ?? []
     },
     features: knownFeatures,
+    ...(options.hold !== undefined && { hold: options.hold }),
   })
   const openNetwork = (meta: StoreMeta, timing: Timing): PeerNetwork =>
     new PeerNetwork({

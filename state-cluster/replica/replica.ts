@@ -80,6 +80,7 @@ import { SnapshotTransfer } from './snapshot-transfer.ts'
 import { checkStaleFolder, type OwnLog } from './stale-folder.ts'
 import { type HouseTime, StampClock } from './stamp-clock.ts'
 import { checkStartClock } from './start-clock.ts'
+import { listStoredFeatures } from './stored-features.ts'
 
 /** The shortest interval between the state comparisons that checkpoints trigger. */
 const compareMsMin = 1_000
@@ -646,6 +647,11 @@ export class Replica {
   /** The applied state, for status and tests. It stays available after the replica has stopped. */
   get applied(): AppliedState {
     return this.#applied
+  }
+
+  /** The features of the checkpoint, and those that the log after it switches on. It decodes all of that log. */
+  listStoredFeatures(): number[] | undefined {
+    return listStoredFeatures(this.#applied, this.#log)
   }
 
   /** Whether every entry that was in the log at startup has been applied or replaced. */

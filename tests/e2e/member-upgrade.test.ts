@@ -1,5 +1,5 @@
 /** Members of a release move to this build: all together from their stored folders, and one at a time during bidding. */
-import { readdirSync } from 'node:fs'
+import { globSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, onTestFinished, test } from 'vitest'
 import type { AuctionId } from '../../protocol/ids.ts'
@@ -117,8 +117,16 @@ test('COMPAT4, COMPAT15: three members of the last release upgrade while bids ar
   await saveMailSettings(returning, 'house')
   await returning.stop()
 
-  // Without the hold, nobody presses anything.
+  // One member's hold is enough. Once none has it, nobody presses anything.
+  const [holder, second] = machines
   await start([returning], next)
+  await second.stop()
+  await start([second], next)
+  await expect
+    .poll(async () => JSON.stringify((await returning.ask('GET', '/house/readiness')).body))
+    .toContain('upgrade_held')
+  await holder.stop()
+  await start([holder], next)
   await expect.poll(() => machines[0].ask('GET', '/house')).toMatchObject({ body: { featuresOff: [] } })
   await bidding.untilMoreBids()
   const count = await bidding.stop()
@@ -129,10 +137,12 @@ test('COMPAT4, COMPAT15: three members of the last release upgrade while bids ar
     await bidding.expectNoneLost(machine.url)
   }
 
-  const backups = join(returning.dataDir, 'before-upgrade')
-  const file =
-    readdirSync(backups).find((name) => name.includes('-next-features.')) ?? expect.fail('no backup')
-  const restored = await restoreWith(previous, join(backups, file), join(folder, 'restored'))
+  // Any of the members may have been the one that switched.
+  const backups = machines.flatMap(({ dataDir }) =>
+    globSync(join(dataDir, 'before-upgrade', '*-next-features.*.gz')),
+  )
+  const file = backups[0] ?? expect.fail('no backup')
+  const restored = await restoreWith(previous, file, join(folder, 'restored'))
   expect(await readLot(restored.url, lot)).toMatchObject({ hasPicture: true })
   for (const newLot of newLots)
     expect(await readLot(restored.url, newLot)).toEqual({ bidCount: 0, hasPicture: true })

@@ -153,7 +153,10 @@ test('COMPAT17: with a full disk it serves and raises a fault, and finishes once
   const { house } = await restart(next, { TEST_FULL: full })
   await expect
     .poll(() => readUpgradeCheck(house))
-    .toMatchObject({ state: 'fault', text: expect.stringContaining('the disk is nearly full') })
+    .toMatchObject({
+      state: 'fault',
+      text: expect.stringContaining('the disk is nearly full: the backup needs 129 MiB'),
+    })
   expect((await runAgainst(house, 'house', 'configure', '--upgrade')).stderr).toContain(
     'the features stay off',
   )
@@ -227,4 +230,25 @@ describe('three groups of a release below the floor', () => {
     expect(await read(house, '/house')).toMatchObject({ featuresOff: [] })
     await expectWhole(house)
   })
+})
+
+test('COMPAT19: a hold for an older release refuses the start on its data, and is harmless once it is forgotten', async () => {
+  const older = lastRelease(`${lastRelease().version}-dev`)
+  const olderMain = unpackRelease(older, join(folderForTest(), 'older'))
+  const dataDir = join(folderForTest(), 'data')
+  const env = { HOLD_MARTILLO_UPGRADE: older.version }
+  const first = await houseForTest({ dataDir, main: olderMain })
+  const lot = await createLot(first.url, first.operatorToken())
+  const before = await readLot(first.url, lot)
+  await first.kill()
+
+  await expect(houseForTest({ dataDir, main: next, env })).rejects.toThrow(`the way back to ${older.version}`)
+  const back = await houseForTest({ dataDir, main: olderMain })
+  expect(await readLot(back.url, lot)).toEqual(before)
+  await back.stop()
+
+  // After a kill, only the log knows that the features have been switched on.
+  await (await houseForTest({ dataDir, main: previous })).kill()
+  const upgraded = await houseForTest({ dataDir, main: next, env })
+  expect(await read(upgraded, '/house')).toMatchObject({ featuresOff: [] })
 })

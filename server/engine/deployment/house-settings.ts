@@ -72,7 +72,7 @@ export async function configureHouse(
     return problemAnswer('field_invalid', { detail: 'name a setting, or features, to change' })
   if (asked.timeZone && !isTimeZone(asked.timeZone))
     return problemAnswer('terms_invalid', { detail: `timeZone ${timeZoneError}` })
-  const outdated = features === undefined ? undefined : await nameOutdatedProcesses(cluster)
+  const outdated = features === undefined ? undefined : nameOutdatedProcesses(await cluster.processes())
   if (outdated !== undefined) {
     const detail = `all processes must run this version first, and these do not: ${outdated}`
     return problemAnswer('terms_invalid', { detail })
@@ -109,10 +109,7 @@ export async function configureHouse(
  * Names the processes that do not know all features of this build. A node that applies an unknown feature
  * exits, so they block the upgrade.
  */
-export async function nameOutdatedProcesses(
-  cluster: Pick<Cluster, 'processes'>,
-): Promise<string | undefined> {
-  const processes = await cluster.processes()
+export function nameOutdatedProcesses(processes: readonly ClusterProcess[]): string | undefined {
   const isBehind = ({ features = [] }: ClusterProcess): boolean =>
     knownFeatures.some((feature) => !features.includes(feature))
   const behind = processes.filter(isBehind)
