@@ -1,9 +1,9 @@
-import { range } from 'es-toolkit'
+import { chunk, range } from 'es-toolkit'
 import { expect, test, vi } from 'vitest'
 import { ManualClock } from '../../lib/runtime/clock.ts'
 import { hashBidder } from '../../state-cluster/engine.ts'
 import { ServiceWatch } from './service-watch.ts'
-import { sampleBidders, Visitors } from './visitors.ts'
+import { Visitors } from './visitors.ts'
 
 test.each([
   ['a bidder', true, { subject: 'ann', roles: ['bidder'] }],
@@ -31,10 +31,39 @@ test('FAIR21 a frame counts five seconds earlier, so the last sockets of a faili
 
 const identify = (subject: string) => ({ subject, roles: ['bidder'], issuedAtMs: 0 })
 
-test('FAIR19 a heartbeat names up to twenty bidders, each once, and no staff or anonymous client', () => {
+const sortHashes = (subjects: readonly string[]): number[] => subjects.map(hashBidder).sort((x, y) => x - y)
+const nameGuests = (count: number, prefix = 'guest'): string[] => range(count).map((at) => `${prefix}-${at}`)
+const sample = (subjects: readonly string[]): readonly number[] =>
+  new ServiceWatch(new ManualClock()).sampleConnected(subjects.map(identify))
+
+test('FAIR19 a heartbeat names each bidder once, and no staff or anonymous client', () => {
   const staff = { subject: 'staff:sam', roles: ['seller', 'bidder'] }
-  expect(sampleBidders([undefined, staff, identify('ann'), identify('ann')])).toEqual([hashBidder('ann')])
-  expect(sampleBidders(range(50).map((at) => identify(`guest-${at}`)))).toHaveLength(20)
+  const connected = [undefined, staff, identify('ann'), identify('ann')]
+  expect(new ServiceWatch(new ManualClock()).sampleConnected(connected)).toEqual([hashBidder('ann')])
+})
+
+test('FAIR19 a heartbeat names the 200 bidders with the smallest hashes, whoever came first', () => {
+  const guests = nameGuests(1_000)
+  expect(sample(guests)).toEqual(sortHashes(guests).slice(0, 200))
+  expect(sample(guests.toReversed())).toEqual(sample(guests))
+})
+
+test.each([72, 300, 3_000])('FAIR19 no third of a room of %i is half of its sample', (size) => {
+  for (const room of range(40)) {
+    const guests = nameGuests(size, `room-${room}`)
+    const sampled = new Set(sample(guests))
+    for (const third of chunk(guests, size / 3))
+      expect(third.filter((guest) => sampled.has(hashBidder(guest))).length).toBeLessThan(sampled.size / 2)
+  }
+})
+
+test.each([
+  [60, 90],
+  [30, 30],
+])('FAIR19 with 30 bidders connected and %i just dropped, a heartbeat names %i', (dropped, count) => {
+  const watch = new ServiceWatch(new ManualClock())
+  for (const subject of nameGuests(dropped, 'venue')) watch.noteClose(identify(subject), 1006)
+  expect(watch.sampleConnected(nameGuests(30).map(identify))).toHaveLength(count)
 })
 
 test('FAIR16 a lost bidder is back while their socket answers or they poll', () => {
@@ -66,13 +95,13 @@ test('FAIR19 polling bidders count as connected, and a stopping server keeps tho
   const watch = new ServiceWatch(new ManualClock())
   watch.notePoll(identify('bob'))
   watch.noteDrain([identify('ann'), undefined], 0)
-  expect(watch.sampleConnected([])).toEqual(['ann', 'bob'].map(hashBidder))
+  expect(watch.sampleConnected([])).toEqual(sortHashes(['ann', 'bob']))
 })
 
 test.each([
-  ['broke a second ago', 1006, 1_000, 20],
-  ['were closed by a stopping proxy', 1001, 1_000, 20],
-  ['were abandoned by their clients', 4000, 1_000, 20],
+  ['broke a second ago', 1006, 1_000, 30],
+  ['were closed by a stopping proxy', 1001, 1_000, 30],
+  ['were abandoned by their clients', 4000, 1_000, 30],
   ['broke six seconds ago', 1006, 6_000, 0],
   ['were closed by their clients', 1000, 1_000, 0],
 ])('FAIR19 bidders whose sockets %s, with code %i', (_, code, agoMs, count) => {

@@ -57,7 +57,12 @@ import { Sale } from './testing/sale.ts'
 import { recordSiteUsers } from './testing/site-users.ts'
 import { Stream } from './testing/streams.ts'
 import { TestGroup } from './testing/test-group.ts'
-import { playReturningBidders, playUnreachable, playUnseenCloses } from './testing/unreachable-room.ts'
+import {
+  playFairSamples,
+  playReturningBidders,
+  playUnreachable,
+  playUnseenCloses,
+} from './testing/unreachable-room.ts'
 import { playMovedDate, playWholeSale } from './testing/whole-sale.ts'
 
 interface Outcome {
@@ -839,6 +844,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-unseen-closes': () => withFeatures(46, playUnseenCloses),
   'v1-unreachable': () => withFeatures(49, playUnreachable),
   'v1-returning-bidders': () => withFeatures(54, playReturningBidders),
+  'v1-fair-samples': playFairSamples,
   'v1-shared-record': sharedRecord,
   'v1-own-sellers': ownSellers,
   'v1-interests': playInterests,

@@ -106,11 +106,11 @@ test('FAIR21 a lost room holds every group despite pages and commands, and after
   const items = await evening.listItems()
 
   await Promise.all(['/', '/readyz', `/sales/${id}`].map((path) => fetch(evening.readUrl() + path)))
-  expect((await evening.run('doctor')).stdout).toMatch(
-    new RegExp(`^FAIL +unreachable +the sale ${id} is held`, 'm'),
-  )
   await evening.awaitHeartbeats()
   await expect.poll(() => evening.readMetric('unreachable_sales_items'), waiting).toBe(7)
+  const { stdout } = await evening.run('doctor')
+  for (const subject of [`sale ${id}`, ...items.map((item) => `item ${item}`)])
+    expect(stdout).toMatch(new RegExp(`^FAIL +unreachable +the ${subject} is held`, 'm'))
 
   await evening.call(evening.tokens[0]).auction(lotIdOf(id, '1'))
   await expect.poll(() => evening.readMetric('unreachable_sales_items'), waiting).toBeLessThan(7)

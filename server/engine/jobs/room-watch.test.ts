@@ -2,7 +2,7 @@ import { range } from 'es-toolkit'
 import { expect, test } from 'vitest'
 import { ManualClock } from '../../../lib/runtime/clock.ts'
 import type { GroupId, ServerId } from '../../../protocol/ids.ts'
-import { lostBiddersMin } from '../../../state-cluster/engine.ts'
+import { hashBidder, lostBiddersMin } from '../../../state-cluster/engine.ts'
 import { checkMs } from './room-sample.ts'
 import { RoomWatch } from './room-watch.ts'
 
@@ -32,6 +32,8 @@ class Evening {
   readonly losses: number[] = []
   /** Those of them that name their bidders, and so begin a hold. */
   readonly awaited: number[] = []
+  /** The hashes of all bidders who were reported. */
+  readonly reported = new Set<number>()
   isSendingAway = false
 
   constructor(size: number) {
@@ -46,6 +48,7 @@ class Evening {
       bidders,
     }
     const propose = async (_: GroupId, report: { bidders: number; noticedMs: number; hashes?: number[] }) => {
+      for (const hash of report.hashes ?? []) this.reported.add(hash)
       if (report.hashes) this.awaited.push(report.noticedMs - this.#closeMs)
       if (report.bidders >= lostBiddersMin) this.losses.push(report.noticedMs - this.#closeMs)
       return { ok: true, type: 'conducted', more: false }
@@ -166,4 +169,15 @@ test('FAIR17 only a sample is pinged, and only near the close', async () => {
   expect(countPinged()).toBe(0)
   await evening.runUntil(0)
   expect(countPinged()).toBe(200)
+})
+
+test('FAIR17 the sample has the smallest hashes, and the first sockets to fail do not stand for it', async () => {
+  const evening = new Evening(1_000)
+  await evening.change(-8_000, 'closed', evening.phones.slice(0, 700))
+  await evening.change(-7_000, 'closed')
+  await evening.runUntil(0)
+
+  const hashes = range(1_000).map((at) => hashBidder(String(at)))
+  expect(evening.reported).toEqual(new Set(hashes.sort((x, y) => x - y).slice(0, 200)))
+  expect(new Set(evening.losses)).toEqual(new Set([-7_750]))
 })

@@ -141,6 +141,21 @@ export function playReturningBidders(): EntryTuple[] {
   return house.entries
 }
 
+/** A fair warning, a planned stop that most bidders follow, and a loss that is larger than its sample. */
+export function playFairSamples(): EntryTuple[] {
+  const house = new UnreachableHouse()
+  const warning = { kind: 'fair_warning', text: 'Going once' } as const
+  house.ask({ type: 'announce', ...house.by('sam'), operator: false, auctionId: lot('1'), ...warning })
+
+  const bidders = range(60)
+  house.report({ service: 'serving', bidders, sentAway: { bidders, withinMs: 1_000 } })
+  house.report({ service: 'serving', arrived: range(35) })
+  house.wait(3).report({ hasClients: true, bidders: range(100, 300) })
+  house.reboot(6).lose(250).wait(8).visitAlone()
+  while (house.atMs < startMs + 200_000) house.pass(1_900).conduct()
+  return house.entries
+}
+
 /** A hold that a visitor interrupts and that ends in a move by days, then a clock that skips that day, and a restore. */
 export function playUnseenCloses(): EntryTuple[] {
   const room = new UnreachableRoom().lose().wait(45).visit().wait(50).lose()

@@ -77,6 +77,7 @@ describe('closes', () => {
       isAwaited: true,
       takesReports: true,
       takesBidders: true,
+      takesSample: true,
     })
 
     const passed = sale()
@@ -120,6 +121,7 @@ describe('closes', () => {
       isAwaited: true,
       takesReports: true,
       takesBidders: true,
+      takesSample: true,
     })
     expect(one.state.auctions.countOf('passed')).toBe(5)
   })

@@ -113,6 +113,27 @@ it('FAIR17 a room is the people with an accepted bid in a sale that closes soon'
   expect(read(60_000)[0]).not.toHaveProperty('followsReturn')
 })
 
+it.each([
+  ['first', [range(300, 500), range(200)]],
+  ['last', [range(200), range(300, 500)]],
+])('FAIR19 the group follows the smallest hashes, although the largest are reported %s', (_, reports) => {
+  const house = new UnreachableHouse()
+  const loss = { saleId, serverId: 's1' as ServerId, bidders: 200, noticedMs: house.atMs }
+  for (const hashes of reports) house.ask({ type: 'report_lost_bidders', ...loss, hashes })
+  expect(house.report({})).toMatchObject({ missing: { bidders: range(200) } })
+})
+
+it.each([
+  [100, false],
+  [101, true],
+])('FAIR19 when %i of 200 named bidders miss a planned stop, a wait begins: %s', (missed, isLost) => {
+  const house = new UnreachableHouse()
+  const bidders = range(200)
+  house.report({ service: 'serving', bidders, sentAway: { bidders, withinMs: 1_000 } })
+  house.report({ service: 'serving', arrived: range(missed, 200) })
+  expect('awaitsVisitor' in house.wait(2).report({})).toBe(isLost)
+})
+
 it('FAIR22 a room that stays away again and again adds five recovery times in all', () => {
   const house = new UnreachableHouse()
   for (const round of range(1, 40))
@@ -161,6 +182,26 @@ it('FAIR24 a sale whose bidders are still missing is reported after one recovery
     { saleId, sinceMs: startMs, limitMs: startMs + 155_000 },
   ])
   expect(house.report({ returned: range(10) })).not.toHaveProperty('unreachableSales')
+})
+
+it('FAIR24 after a second loss, staff are given the time at which the first lot closes', () => {
+  const house = new UnreachableHouse().lose().wait(5).visitAlone().wait(60).visit().wait(80)
+  house.lose().wait(81).visitAlone().wait(115)
+  expect(ownersView(house.state).unreachableSales).toMatchObject([{ limitMs: startMs + 160_000 }])
+  expect(house.wait(300).listCloses()[0]).toBe(160)
+})
+
+it('FAIR24 of too many single items, those that can close first are named, each with its own time', () => {
+  const house = new UnreachableHouse()
+  for (const at of range(20)) house.auction(`later-${at}`, { durationMs: 300_000 })
+  house.auction('soon', { durationMs: 10_000 })
+  const { unreachableItems } = ownersView(crash(house, 2).wait(5).visitAlone().wait(40).state)
+
+  expect(unreachableItems).toHaveLength(20)
+  expect(unreachableItems?.slice(0, 2)).toMatchObject([
+    { auctionId: 'soon', limitMs: startMs + 155_000 },
+    { auctionId: 'later-0', limitMs: house.view('later-0').closesAt },
+  ])
 })
 
 it.each([

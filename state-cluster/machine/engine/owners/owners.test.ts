@@ -474,6 +474,7 @@ describe('outages of owners', () => {
       isAwaited: true,
       takesReports: true,
       takesBidders: true,
+      takesSample: true,
     }
     expect(reply).toEqual(expected)
   })
