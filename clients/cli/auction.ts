@@ -22,6 +22,7 @@ import { registerEditVerb } from './auction-edit.ts'
 import { usageFailure } from './failure.ts'
 import { readCurrency } from './house-currency.ts'
 import { type Io, printJson, printLine } from './io.ts'
+import { unlessReconnecting, whileReconnecting } from './reconnecting.ts'
 import { table } from './table.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { readTerms, type TermOptions, withTermOptions } from './term-options.ts'
@@ -80,6 +81,7 @@ export function registerAuctionVerbs(program: Command, io: Io): void {
 
 interface ManagingOptions extends TargetOptions {
   readonly reason?: string
+  readonly unlessReconnecting?: boolean
 }
 
 const withReason = (command: Command): Command =>
@@ -87,6 +89,8 @@ const withReason = (command: Command): Command =>
 
 const reasonOf = ({ reason }: ManagingOptions): { reason?: string } =>
   reason === undefined ? {} : { reason }
+
+const isEnding = (action: AuctionAction): boolean => action === 'close' || action === 'cancel'
 
 function registerManagingVerbs(auction: Command, io: Io): void {
   const actions: readonly (readonly [AuctionAction, string])[] = [
@@ -96,9 +100,9 @@ function registerManagingVerbs(auction: Command, io: Io): void {
     ['resume', 'resume a paused auction with its remaining time'],
   ]
   for (const [action, description] of actions) {
-    withTargetOptions(
-      withReason(auction.command(action).description(description).argument('<id>', 'id of the auction')),
-    )
+    const verb = auction.command(action).description(description).argument('<id>', 'id of the auction')
+    if (isEnding(action)) verb.option(...unlessReconnecting).option(...whileReconnecting)
+    withTargetOptions(withReason(verb))
       .addHelpText('after', `\nExample:\n  $ martillo auction ${action} ID`)
       .action(async (id: string, options: ManagingOptions) => {
         const target = new Target(options, io)
@@ -106,7 +110,11 @@ function registerManagingVerbs(auction: Command, io: Io): void {
         const token = await target.requireManagingToken()
         const http = target.http(token)
         const expect = await stateFor(http, auctionId, action)
-        const terms = { ...reasonOf(options), ...(expect === undefined ? {} : { expect }) }
+        const terms = {
+          ...reasonOf(options),
+          ...(expect === undefined ? {} : { expect }),
+          ...(options.unlessReconnecting !== undefined && { unlessReconnecting: options.unlessReconnecting }),
+        }
         printAuction(target, await http.manage(auctionId, action, terms), io)
       })
   }
@@ -145,7 +153,7 @@ async function stateFor(
   auctionId: AuctionId,
   action: AuctionAction,
 ): Promise<ExpectedState | undefined> {
-  if (action === 'close' || action === 'cancel') return undefined
+  if (isEnding(action)) return undefined
   const { closesAt } = await http.auction(auctionId)
   return { closesAt }
 }

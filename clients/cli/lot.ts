@@ -15,6 +15,7 @@ import { listWrittenBids, readDesk } from '../core/live-sales.ts'
 import { formatBid } from './amounts.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { confirmMultiplier, type MultiplierOptions, multiplierOption } from './multiplier.ts'
+import { unlessReconnecting, whileReconnecting } from './reconnecting.ts'
 import { print } from './sale-shared.ts'
 import { table } from './table.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
@@ -46,14 +47,6 @@ type BuildBody<Id extends keyof Api> = (
 const readPaddle = (text: string): number => readInteger('PADDLE', text, 1, 1_000_000)
 /** The server checks the words, and its refusal lists the valid ones. */
 const readLaterWork = (text: string): LaterWork[] => text.split(',').map((word) => word.trim() as LaterWork)
-const unlessReconnecting = [
-  '--unless-reconnecting',
-  'refuse while online bidders are reconnecting after a failure; the default, except in a room-only section',
-] as const
-const whileReconnecting = [
-  '--no-unless-reconnecting',
-  'end the lot even while they are reconnecting',
-] as const
 const belowReserve = ['--below-reserve', 'allow a price below the reserve; this is recorded'] as const
 
 /** Returns the functions that declare a command of `lot`, and those that create its handler. */
@@ -171,6 +164,8 @@ function registerClerkVerbs(lot: Command, io: Io): void {
   verb('paper <id> <paddle> <amount>', 'record who bought a lot while the sale ran on paper')
     .option(...belowReserve)
     .option('--override', 'set aside a recorded bid or buyer at this price or more')
+    .option(...unlessReconnecting)
+    .option(...whileReconnecting)
     .option(...multiplierOption)
     .action(
       act('enterPaperResult', ([paddle = '', amount = ''], view, { belowReserve, override, ...options }) => ({
@@ -178,6 +173,7 @@ function registerClerkVerbs(lot: Command, io: Io): void {
         ...readBid(amount, view, options),
         belowReserve,
         overrides: override && true,
+        unlessReconnecting: options.unlessReconnecting,
       })),
     )
   withTargetOptions(

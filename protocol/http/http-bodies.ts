@@ -37,6 +37,7 @@ import { reportRun } from '../operating/reports.ts'
 import { laterWorkKinds } from '../sales/later-work.ts'
 import { liveBodies } from '../sales/live-sales.ts'
 import { removableSaleTerms, saleBodies } from '../sales/sale-terms.ts'
+import { unlessReconnecting } from '../sales/unless-reconnecting.ts'
 import { readJson } from '../socket/json.ts'
 import { depositKinds, roles } from '../socket/server-frames.ts'
 import { contactFields } from '../values/contact-fields.ts'
@@ -285,7 +286,9 @@ export const httpBodies = {
   commitBid: z.object({ commitment, ...seenVersions }),
   /** POST /auctions/:id/reveal-bid */
   revealBid: z.object({ amount, nonce }),
-  /** POST /auctions/:id/close, /cancel, /pause, /resume */
+  /** POST /auctions/:id/close, /cancel */
+  endAuction: z.object({ unlessReconnecting, expect, reason }),
+  /** POST /auctions/:id/pause, /resume */
   manageAuction: z.object({ expect, reason }),
   /** POST /auctions/:id/extend */
   extendAuction: z.object({ byMs: durationMs, expect, reason }),

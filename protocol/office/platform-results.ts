@@ -1,6 +1,7 @@
 /** Schemas for importing the lots that were won on an outside bidding platform. Source: docs/guides/saleroom.md. */
 import { z } from 'zod'
 import { titleLengthMax } from '../limits.ts'
+import { unlessReconnecting } from '../sales/unless-reconnecting.ts'
 import { amount, count, list, lotNumber } from '../values/fields.ts'
 import { guestBodies, guestsPerImportMax } from './guests.ts'
 
@@ -48,6 +49,7 @@ export const platformBodies = {
       .describe(
         'Does not tell the buyers yet that they won. Sending the rows again without it tells them, once',
       ),
+    unlessReconnecting,
     premiumBasisPoints: z
       .int({ error: 'must be a whole number from 0 to 10000' })
       .min(0)

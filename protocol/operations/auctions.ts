@@ -47,6 +47,10 @@ const manage = <const Path extends string, const Body extends HttpBodyName>(
     refusals: manageRefusals,
   }) as const
 
+/** Like `manage`, for an action that ends the auction. */
+const end = <const Path extends string>(path: Path, summary: string) =>
+  ({ ...manage(path, 'endAuction', summary), refusals: [...manageRefusals, 'bidders_reconnecting'] }) as const
+
 const directRefusals = [
   ...manageRefusals,
   ...bidRefusals,
@@ -137,20 +141,19 @@ export const auctionOperations = {
     refusals: missing,
   },
   closeAuction: {
-    ...manage('/auctions/:id/close', 'manageAuction', 'Closes an auction now'),
-    refusals: [...manageRefusals, 'bidders_reconnecting'],
+    ...end('/auctions/:id/close', 'Closes an auction now'),
     resource: 'auction',
     permission: 'lots.manage',
     audit: byCommand({ close_auction: 'Closed a lot' }, plain),
   },
   cancelAuction: {
-    ...manage('/auctions/:id/cancel', 'manageAuction', 'Cancels an auction'),
+    ...end('/auctions/:id/cancel', 'Cancels an auction'),
     resource: 'auction',
     permission: 'lots.manage',
     audit: byCommand({ cancel_auction: 'Withdrew a lot' }, plain),
   },
   cancelAuctionByOldPath: {
-    ...manage('/auction/:id/cancel', 'manageAuction', 'The same as `/auctions/:id/cancel`'),
+    ...end('/auction/:id/cancel', 'The same as `/auctions/:id/cancel`'),
     isDeprecated: true,
     resource: 'auction',
     permission: 'lots.manage',
@@ -233,6 +236,7 @@ export const auctionOperations = {
       'enterPaperResult',
       'Records who bought a lot while the sale ran on paper',
     ),
+    refusals: endingRefusals,
     resource: 'auction',
     permission: 'bids.enter',
     audit: byCommand(

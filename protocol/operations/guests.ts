@@ -88,6 +88,6 @@ export const guestOperations = {
     body: 'importResults',
     status: 200,
     answer: resultsImportedBody,
-    refusals: [...decided, ...held],
+    refusals: [...decided, ...held, 'bidders_reconnecting'],
   },
 } as const satisfies Readonly<Record<string, Operation>>

@@ -51,6 +51,7 @@ export const wholeSaleOperations = {
     path: '/sales/:id/close',
     summary: 'Closes every open, paused or uncalled lot now, or withdraws them all',
     body: 'closeSale',
+    refusals: [...onSale.refusals, 'bidders_reconnecting'],
     audit: byCommand(
       { close_sale: 'Closed the sale', withdraw_sale: 'Called the sale off' },
       { ...plain, sellsAnyLot: true },

@@ -23,13 +23,11 @@ import {
 } from '../values/fields.ts'
 import { laterWorkKinds } from './later-work.ts'
 import { bidSources } from './sale-modes.ts'
+import { unlessReconnecting } from './unless-reconnecting.ts'
 
 const paddle = integer(1, Number.MAX_SAFE_INTEGER, '')
 const yesOrNo = z.boolean({ error: 'must be true or false' }).exactOptional()
 const belowReserve = yesOrNo.describe('Allows a price below the reserve. The sale is recorded as such')
-const unlessReconnecting = yesOrNo.describe(
-  'Refuses with `bidders_reconnecting` while online bidders are reconnecting after a failure. Default: true, except in a room-only section',
-)
 const reason = line(reasonLengthMax).exactOptional()
 const expect = expectedState.exactOptional()
 const writtenKind = z.enum(['written', 'telephone'], { error: 'must be written or telephone' })
@@ -99,6 +97,7 @@ export const liveBodies = {
     multiplier: seenMultiplier,
     belowReserve,
     overrides: yesOrNo.describe('Allows setting aside a bid or a purchase that is at least as high'),
+    unlessReconnecting,
     reason,
   }),
 } as const

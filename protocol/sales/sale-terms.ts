@@ -39,6 +39,7 @@ import { cardFeeBasisPointsMax, collectionLengthMax, selfPaddlesFromMax } from '
 import { lotBatch } from './lot-batch.ts'
 import { saleModes } from './sale-modes.ts'
 import { chosenSection as section, sections } from './sections.ts'
+import { unlessReconnecting } from './unless-reconnecting.ts'
 
 /** Text that may span several lines. Line breaks come out as `\n`. */
 function paragraphs(lengthMin: number, lengthMax: number) {
@@ -249,6 +250,7 @@ export const saleBodies = {
       .boolean({ error: 'must be true or false' })
       .exactOptional()
       .describe('Calls the sale off: every lot that has not ended is withdrawn, and nothing more is sold'),
+    unlessReconnecting,
     section,
     version,
     reason,

@@ -387,4 +387,43 @@ describe.runIf(here)('with one server', () => {
     for (const page of [phone, projector]) await waitForText(page, words)
     await keepScreenshot(phone, 'failing-6-sale')
   })
+
+  test('FAIR9 it restarts, and staff close a sale: the question names the bidders, and a live lot needs a second yes', async () => {
+    await operator.send('POST', '/house', { recoveryMs: 300_000 })
+    onTestFinished(async () => {
+      await operator.send('POST', '/house', { recoveryMs: 30_000 })
+    })
+    const timed = await operator.createSale({ title: 'Books', closesAt: Date.now() + hourMs })
+    const live = await operator.createSale({ title: 'Clocks', mode: 'live' })
+    for (const { id } of [timed, live])
+      await operator.createLot(id, { lot: '1', title: 'A first lot', tags: [], openingBid: 1_000 })
+    const clock = lotIdOf(live.id, '1')
+    await operator.direct(clock, 'open', {})
+    const bidder = await signIn(house.url, await issueToken(operator, 'cleo'))
+    await goTo(bidder, `#/auction/${clock}`)
+    const phone = await signIn(house.url, house.operatorToken())
+    const laptop = await signIn(house.url, house.operatorToken(), { width: 1280, height: 800 })
+    await goTo(phone, `#/manage/${timed.id}/run`)
+    await goTo(laptop, `#/manage/${live.id}/run`)
+    await findButton(laptop, 'Close the remaining lots').waitFor()
+
+    await house.stop('SIGKILL')
+    house = await start()
+    await until('the question says that bidders are reconnecting', async () => {
+      await findButton(phone, 'Close now').click()
+      const isWarned = (await phone.locator('#question').innerText()).includes('bidders are reconnecting')
+      if (!isWarned) await findButton(phone, 'Go back').click()
+      return isWarned
+    })
+    await keepScreenshot(phone, 'failing-5-close-timed')
+
+    await findButton(laptop, 'Close the remaining lots').click()
+    await findButton(laptop, 'Close the lots').click()
+    await waitForText(laptop, 'Their bids on the open lot may still be on the way.')
+    await keepScreenshot(laptop, 'failing-5-close-live')
+    expect((await operator.auction(clock)).status).toBe('open')
+    await findButton(laptop, 'End it without them').click()
+    await waitForText(laptop, 'Bidding has ended.')
+    expect((await operator.auction(clock)).status).toBe('passed')
+  })
 })

@@ -521,7 +521,7 @@ export class HouseHttp extends HttpRequester {
   manage(
     auctionId: AuctionId,
     action: AuctionAction,
-    terms: HttpRequestOf<'manageAuction'> = {},
+    terms: HttpRequestOf<'endAuction'> = {},
     key?: RequestId,
   ): Promise<AuctionView> {
     return callRoute(this, `POST /auctions/:id/${action}`, {

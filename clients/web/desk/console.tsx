@@ -32,6 +32,7 @@ import {
   sourceWords,
   warnIfFinal,
 } from '../staff/desk-words.ts'
+import { endOrAsk } from '../staff/missing-bidders.ts'
 import { Permitted } from '../staff/permissions.tsx'
 import { RemoveBidsButton } from '../staff/remove-bids.tsx'
 import { viaWords } from '../staff/results.ts'
@@ -100,7 +101,8 @@ function CurrentLot({
     const question = warnIfFinal(t`Withdraw “${lot.title}”? It will not be sold.`, lot)
     if (!(await app.ask(question, t`Withdraw`))) return
     rostrum.choose(lot.id)
-    rostrum.learn(await app.http.manage(lot.id, 'cancel'))
+    const withdrawn = await endOrAsk(app.ask, (override) => app.http.manage(lot.id, 'cancel', override))
+    if (withdrawn !== undefined) rostrum.learn(withdrawn)
   }
   return (
     <>

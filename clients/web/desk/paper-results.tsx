@@ -10,6 +10,7 @@ import { useApp } from '../base/ui/app-context.ts'
 import { FieldError } from '../base/ui/form.tsx'
 import { nameBidder } from '../staff/desk-words.ts'
 import { isRefusal, type LotEntry, LotEntryForm } from '../staff/lot-entry.tsx'
+import { endOrAsk } from '../staff/missing-bidders.ts'
 import { Panel } from '../staff/parts.tsx'
 import { Table } from '../staff/table.tsx'
 import type { ResultsProps } from './use-results.ts'
@@ -32,7 +33,12 @@ export function PaperResults({ sale, rostrum, results }: ResultsProps): JSX.Elem
     }
     for (;;) {
       try {
-        rostrum.learn(await enterPaperResult(app.http, lot.id, result))
+        // The override stays in `result`, so that a further question does not bring this one back.
+        const sold = await endOrAsk(app.ask, (override) =>
+          enterPaperResult(app.http, lot.id, Object.assign(result, override)),
+        )
+        if (sold === undefined) return undefined
+        rostrum.learn(sold)
         return t`Lot ${number} sold to paddle ${paddle} for ${price}.`
       } catch (error) {
         if (isRefusal(error, 'reserve_not_met') && !result.belowReserve) {

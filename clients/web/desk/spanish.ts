@@ -1,6 +1,11 @@
 /** The Spanish texts of the desk and the saleroom display. */
 export const spanish: Readonly<Record<string, string>> = {
   'A new bid has just arrived.': 'Acaba de llegar otra puja.',
+  'Most bidders have lost their connections and are still missing, so they cannot bid.':
+    'La mayoría de los postores ha perdido la conexión y aún no ha vuelto, así que no puede pujar.',
+  'Their bids on the open lot may still be on the way.':
+    'Sus pujas por el lote abierto aún pueden estar en camino.',
+  'End it without them': 'Terminar sin ellos',
   'The lot has not ended. Wait for the online bidders, or repeat this to end it without them.':
     'El lote no ha terminado. Espere a quienes pujan en línea, o repita la acción para terminarlo sin esperar.',
   Absentee: 'Anticipada',

@@ -14,7 +14,9 @@ import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Button } from '../base/ui/button.tsx'
 import { warnIfFinal } from '../staff/desk-words.ts'
+import { describeMissing, endOrAsk } from '../staff/missing-bidders.ts'
 import { permissionOfSection, useMay } from '../staff/permissions.tsx'
+import { useRecovery } from '../staff/recovery.tsx'
 import { RemoveBidsButton } from '../staff/remove-bids.tsx'
 import { reopenLot } from '../staff/reopen-lot.ts'
 import { SaleScope } from '../staff/sale-scope.tsx'
@@ -47,7 +49,7 @@ function listControls(
   app: App,
   auction: AuctionView,
   may: (permission: Permission) => boolean,
-  sendOnce: SendOnce,
+  { missing, sendOnce }: { readonly missing: string; readonly sendOnce: SendOnce },
 ): readonly Control[] {
   if (!may('lots.manage')) return []
 
@@ -66,7 +68,7 @@ function listControls(
       work: () => http.manage(id, 'close'),
       done: t`The auction is closed.`,
       question: warnIfFinal(
-        warn(t`Close this auction now? The best bid wins if the reserve is met.`),
+        warn(`${missing} ${t`Close this auction now? The best bid wins if the reserve is met.`}`.trim()),
         auction,
       ),
     },
@@ -91,7 +93,7 @@ function listControls(
     {
       label: isLot ? t`Withdraw` : t`Cancel`,
       isOffered: !isEnded(auction),
-      work: () => http.manage(id, 'cancel'),
+      work: () => endOrAsk(ask, (override) => http.manage(id, 'cancel', override)),
       done: isLot ? t`The lot is withdrawn.` : t`The auction is cancelled.`,
       question: isLot
         ? warnIfFinal(warn(t`Withdraw this lot? It will not be sold.`), auction)
@@ -136,8 +138,9 @@ function ControlPanel({ auction }: { readonly auction: AuctionView }): JSX.Eleme
       isBusy.value = false
     }
   }
-  const controls = listControls(app, auction, may, sendOnce)
   const saleId = lotOfId(auction.id)?.saleId
+  const missing = describeMissing(useRecovery(saleId ?? auction.id))
+  const controls = listControls(app, auction, may, { missing, sendOnce })
   const mayMove =
     may(permissionOfSection('results')) &&
     saleId !== undefined &&

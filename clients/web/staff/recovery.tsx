@@ -2,7 +2,7 @@
 import type { ComponentChildren, JSX } from 'preact'
 import { useLayoutEffect, useState } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
-import type { SaleId } from '../../../protocol/ids.ts'
+import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import type { TopicValues } from '../../../protocol/socket/topics.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
@@ -27,10 +27,10 @@ function explainWait({ awaitsMissing, awaitsVisitor, waitsFor }: Recovery): stri
 }
 
 /** Null unless lots are being kept open. Only a topic reports this. */
-export function useRecovery(saleId: SaleId): Recovery | null {
+export function useRecovery(id: AuctionId | SaleId): Recovery | null {
   const { session } = useApp()
   const [recovery, setRecovery] = useState<Recovery | null>(null)
-  useLayoutEffect(() => session.listen('recovery', saleId, setRecovery), [saleId])
+  useLayoutEffect(() => session.listen('recovery', id, setRecovery), [id])
   return recovery
 }
 

@@ -26,7 +26,7 @@ import { listAuctions } from './auction-lists.ts'
 import { buildPrivate, buildTerms } from './auction-terms.ts'
 import { BidList } from './bid-list.ts'
 import { createInCurrency } from './default-currency.ts'
-import { readRecovery } from './read-recovery.ts'
+import { guardEnding, isLive } from './ending-guard.ts'
 
 export interface AuctionContext {
   readonly config: ServerConfig
@@ -100,7 +100,7 @@ export function lotHandlers(context: AuctionContext) {
       return answer
     },
     hammerLot: async (call, { belowReserve, paddle, ...body }) =>
-      (await refuseWhileReconnecting(call, body)) ??
+      (await guardLot(call, body.unlessReconnecting, isAnyLot)) ??
       change(context, call, (base) => ({
         type: 'hammer_lot',
         ...base,
@@ -109,9 +109,10 @@ export function lotHandlers(context: AuctionContext) {
         ...conditionsOf(body),
       })),
     passLot: async (call, body) =>
-      (await refuseWhileReconnecting(call, body)) ??
+      (await guardLot(call, body.unlessReconnecting, isAnyLot)) ??
       change(context, call, (base) => ({ type: 'pass_lot', ...base, ...conditionsOf(body) })),
-    enterPaperResult: (call, { belowReserve, overrides, ...body }) =>
+    enterPaperResult: async (call, { belowReserve, overrides, unlessReconnecting, ...body }) =>
+      (await guardLot(call, unlessReconnecting, isLive)) ??
       change(context, call, (base) => ({
         type: 'enter_paper_result',
         ...base,
@@ -128,16 +129,19 @@ export function auctionHandlers(context: AuctionContext) {
     (type: 'close_auction' | 'cancel_auction' | 'pause_auction' | 'resume_auction') =>
     (call: Call, terms: HttpBodyOf<'manageAuction'>): Outcome =>
       change(context, call, (base) => ({ type, ...base, ...conditionsOf(terms) }))
+  const end =
+    (type: 'close_auction' | 'cancel_auction') =>
+    async (call: Call, terms: HttpBodyOf<'endAuction'>): Promise<HttpAnswer> =>
+      (await guardLot(call, terms.unlessReconnecting, isLive)) ?? manage(type)(call, terms)
   return {
     listAuctions,
     createAuction: (call, body) => createSingleAuction(context, call, body),
     showAuction: (call) => withAuction(call, (id) => showAuction(call, id)),
     listBids: (call) => withAuction(call, (id) => listBids(call, id)),
 
-    closeAuction: async (call, terms) =>
-      (await refuseLiveClose(call)) ?? manage('close_auction')(call, terms),
-    cancelAuction: manage('cancel_auction'),
-    cancelAuctionByOldPath: manage('cancel_auction'),
+    closeAuction: end('close_auction'),
+    cancelAuction: end('cancel_auction'),
+    cancelAuctionByOldPath: end('cancel_auction'),
     pauseAuction: manage('pause_auction'),
     resumeAuction: manage('resume_auction'),
     extendAuction: (call, { byMs, ...terms }) =>
@@ -283,33 +287,18 @@ async function change(
   return jsonAnswer(200, wireView(await viewOf(call.cluster, auctionId)))
 }
 
-/** Keeps a lot from ending without its online bidders, even if the caller's own server has failed. */
-async function refuseWhileReconnecting(
+/** Guards a request that ends the auction of its path, if that is of a kind that `includes` accepts. */
+function guardLot(
   { cluster, params }: Call,
-  { unlessReconnecting }: Pick<HttpBodyOf<'passLot'>, 'unlessReconnecting'>,
+  unlessReconnecting: boolean | undefined,
+  includes: (lot: AuctionView) => boolean,
 ): Promise<HttpAnswer | undefined> {
-  if (unlessReconnecting === false) return undefined
   const auctionId = params['id'] as AuctionId
-  if ((await readRecovery(cluster, auctionId)) === null) return undefined
-
-  // The retry of a request that has ended the lot must get its first response.
-  const auction = await cluster.read(reads.auction, { auctionId })
-  if (auction?.status !== 'open' && auction?.status !== 'paused') return undefined
-  if (unlessReconnecting === undefined && (await isRoomOnly(cluster, auction))) return undefined
-  return problemAnswer('bidders_reconnecting')
+  return guardEnding(cluster, { within: { auctionId }, includes }, unlessReconnecting)
 }
 
-/** Closing a live lot is a hammer too. Its override is on the hammer and the pass. */
-async function refuseLiveClose(call: Call): Promise<HttpAnswer | undefined> {
-  const auction = await call.cluster.read(reads.auction, { auctionId: call.params['id'] as AuctionId })
-  return auction?.live ? await refuseWhileReconnecting(call, {}) : undefined
-}
-
-async function isRoomOnly(cluster: Cluster, { id, section }: AuctionView): Promise<boolean> {
-  const saleId = lotOfId(id)?.saleId
-  const sale = saleId && (await cluster.read(reads.sale, { saleId }))
-  return sale?.terms.sections?.find((one) => one.id === section)?.roomOnly === true
-}
+/** An auctioneer may also call a timed lot, whose hammer is then as final as that of a live one. */
+const isAnyLot = (): boolean => true
 
 async function viewOf(cluster: Cluster, auctionId: AuctionId): Promise<AuctionView> {
   const view = await cluster.read(reads.auction, { auctionId })

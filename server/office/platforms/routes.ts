@@ -17,7 +17,8 @@ import type {
   ResultsImportedBody,
 } from '../../../protocol/office/platform-results.ts'
 import { lotIdOf } from '../../../protocol/sales/lots.ts'
-import { type Command, type Rejected, reads } from '../../../state-cluster/index.ts'
+import { type AuctionView, type Command, type Rejected, reads } from '../../../state-cluster/index.ts'
+import { guardEnding, isLive } from '../../engine/auctions/ending-guard.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
 import { type Explained, jsonAnswer } from '../../engine/http/answers.ts'
 import { actorOf, identityOf, propose } from '../../engine/http/call-parts.ts'
@@ -63,6 +64,9 @@ export function platformHandlers(context: PlatformContext, refuseEdit: RefuseEdi
         body.unsold && (await limit.map(body.unsold, (row) => compareUnsold(cluster, sale.id, row)))
       if (!dryRun) {
         const due = rows.filter((_, at) => isDue(results[at] as ResultOutcome, body))
+        const refusal = await guardImport(call, sale.id, due, body)
+        if (refusal !== undefined) return refusal
+
         const findBuyer = await enrol(due, false)
         for (const row of due)
           results[rows.indexOf(row)] = await recordResult(call, sale.id, body, row, findBuyer(row))
@@ -74,6 +78,17 @@ export function platformHandlers(context: PlatformContext, refuseEdit: RefuseEdi
       return jsonAnswer(200, { dryRun, results, ...(unsold && { unsold }) } satisfies ResultsImportedBody)
     },
   } satisfies Partial<Handlers>
+}
+
+function guardImport(
+  { cluster }: Call,
+  saleId: SaleId,
+  rows: readonly PlatformResult[],
+  { unlessReconnecting }: HttpBodyOf<'importResults'>,
+): ReturnType<typeof guardEnding> {
+  const ids = new Set(rows.map(({ lot }) => lotIdOf(saleId, lot)))
+  const includes = (lot: AuctionView): boolean => isLive(lot) && ids.has(lot.id)
+  return guardEnding(cluster, { within: { saleId }, includes }, unlessReconnecting)
 }
 
 /** Whether the row changes a purchase, or releases the mail about one. */

@@ -88,17 +88,22 @@ test('LIVE1 terms that do not fit are refused with their cause', async () => {
     expect((await post('/sales', seller, { title: 'Clocks', ...terms })).body['detail']).toContain(field)
 })
 
-test('FAIR9 while online bidders are reconnecting, a hammer is refused unless it overrides that, or the lot is for the room only', async () => {
-  const { clerk, lot, sale } = await newSale({ mode: 'live' })
-  await post(`${lot}/open`, clerk)
-  await post(`${lot}/floor-bid`, clerk, { amount: 100_000, paddle: 214 })
+type Paths = Readonly<Record<'lot' | 'sale', string>>
 
+async function failOtherServer(): Promise<void> {
   const groupId = house.cluster.groupOf()
   const serverId = 'another' as ServerId
   const { epoch } = Object(await house.cluster.propose(groupId, { type: 'enlist_server', serverId }))
   await house.cluster.propose(groupId, { type: 'conduct', serverId, epoch, hasClients: true })
   const restarted = Object(await house.cluster.propose(groupId, { type: 'enlist_server', serverId }))
   await house.cluster.propose(groupId, { type: 'release_server', serverId, epoch: restarted.epoch })
+}
+
+test('FAIR9 while online bidders are reconnecting, a hammer is refused unless it overrides that, or the lot is for the room only', async () => {
+  const { clerk, lot, sale } = await newSale({ mode: 'live' })
+  await post(`${lot}/open`, clerk)
+  await post(`${lot}/floor-bid`, clerk, { amount: 100_000, paddle: 214 })
+  await failOtherServer()
 
   for (const act of ['hammer', 'pass'])
     for (const body of [{}, { unlessReconnecting: true }])
@@ -118,4 +123,55 @@ test('FAIR9 while online bidders are reconnecting, a hammer is refused unless it
   await post(`${inRoom}/open`, seller)
   expect((await post(`${inRoom}/pass`, seller, { unlessReconnecting: true })).status).toBe(409)
   expect((await post(`${inRoom}/pass`, seller)).body).toMatchObject({ status: 'passed' })
+})
+
+test.each([
+  ['the lot is closed', ({ lot }: Paths) => `${lot}/close`, {}, 'sold'],
+  ['the lot is withdrawn', ({ lot }: Paths) => `${lot}/cancel`, {}, 'cancelled'],
+  ['a paper result', ({ lot }: Paths) => `${lot}/paper-result`, { paddle: 214, amount: 200_000 }, 'sold'],
+  ['the sale is closed', ({ sale }: Paths) => `${sale}/close`, {}, 'sold'],
+  ['the sale is called off', ({ sale }: Paths) => `${sale}/close`, { withdraw: true }, 'cancelled'],
+])('FAIR9 an open live lot passes the same guard and override when %s', async (_, findPath, body, status) => {
+  const { clerk, ...paths } = await newSale({ mode: 'live' })
+  await post(`${paths.lot}/open`, clerk)
+  await post(`${paths.lot}/floor-bid`, clerk, { amount: 100_000, paddle: 214 })
+  await failOtherServer()
+
+  expect((await post(findPath(paths), seller, body)).body).toMatchObject({ code: 'bidders_reconnecting' })
+  expect((await get(paths.lot)).body).toMatchObject({ status: 'open' })
+  await post(findPath(paths), seller, { ...body, unlessReconnecting: false })
+  expect((await get(paths.lot)).body).toMatchObject({ status })
+})
+
+test('FAIR9 imported results are refused only if they would end an open live lot', async () => {
+  const { clerk, lot, sale } = await newSale({ mode: 'live' })
+  await post(`${lot}/open`, clerk)
+  await failOtherServer()
+
+  const number = lot.split(':')[1]
+  const results = [{ lot: number, hammerPrice: 500_000, buyer: { name: 'Ida', email: 'ida@example.org' } }]
+  const send = async (fields: object) => await post(`${sale}/results/import`, seller, { results, ...fields })
+  expect((await send({ dryRun: true })).status).toBe(200)
+  expect((await send({})).body).toMatchObject({ code: 'bidders_reconnecting' })
+  expect((await send({ unlessReconnecting: false })).body).toMatchObject({ results: [{ outcome: 'sold' }] })
+})
+
+test('FAIR9 a timed section closes while bidders reconnect, although a live lot of another section is open', async () => {
+  const sections = [
+    { id: 'stage', title: 'On the stage', mode: 'live' },
+    { id: 'tables', title: 'The tables', mode: 'silent', closesAt: Date.now() + 86_400_000 },
+  ]
+  const sale = `/sales/${(await post('/sales', seller, { title: 'Gala', sections })).body['id']}`
+  const vase = await post(`${sale}/lots`, seller, {
+    lot: '1',
+    title: 'Vase',
+    openingBid: 100,
+    section: 'stage',
+  })
+  await post(`${sale}/lots`, seller, { lot: '2', title: 'Jug', openingBid: 100, section: 'tables' })
+  await post(`/auctions/${vase.body['id']}/open`, seller)
+  await failOtherServer()
+
+  expect((await post(`${sale}/close`, seller, { section: 'stage' })).status).toBe(409)
+  expect((await post(`${sale}/close`, seller, { section: 'tables' })).body).toMatchObject({ changed: 1 })
 })

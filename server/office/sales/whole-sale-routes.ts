@@ -2,8 +2,9 @@
 import type { SaleId } from '../../../protocol/ids.ts'
 import type { SaleChangeBody } from '../../../protocol/sales/sale-answers.ts'
 import { otherLots } from '../../../protocol/sales/sale-modes.ts'
-import { type Command, noSection, type Reply } from '../../../state-cluster/index.ts'
+import { type AuctionView, type Command, noSection, type Reply } from '../../../state-cluster/index.ts'
 import { findSale } from '../../engine/access/sale-access.ts'
+import { guardEnding, isLive } from '../../engine/auctions/ending-guard.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import { actorOf, propose } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
@@ -32,8 +33,14 @@ export const wholeSaleHandlers = {
   },
   pauseSale: (call, body, { id }) => control(call, id, { ...body, action: 'pause' }),
   resumeSale: (call, body, { id }) => control(call, id, { ...body, action: 'resume' }),
-  closeSale: (call, { withdraw, ...body }, { id }) =>
-    control(call, id, { ...body, action: 'close', ...(withdraw && { withdraws: true }) }),
+  async closeSale(call, { unlessReconnecting, withdraw, ...body }, { id: saleId }) {
+    const includes = (lot: AuctionView): boolean =>
+      isLive(lot) && (body.section === undefined || body.section === (lot.section ?? otherLots))
+    return (
+      (await guardEnding(call.cluster, { within: { saleId }, includes }, unlessReconnecting)) ??
+      control(call, saleId, { ...body, action: 'close', ...(withdraw && { withdraws: true }) })
+    )
+  },
   reopenSale: (call, { forMs, ...body }, { id }) =>
     control(call, id, { ...body, action: 'reopen', spanMs: forMs }),
 } satisfies Partial<Handlers>

@@ -34,15 +34,15 @@ class Api:
         """The public bids of an auction in order of seq."""
         return cast("models.BidsBody", await self._house.request("GET", path_of("auctions", id, "bids"), result="json", query={"after": after, "limit": limit}))
 
-    async def close_auction(self, id: str, body: models.ManageAuctionRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.AuctionView:
+    async def close_auction(self, id: str, body: models.EndAuctionRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.AuctionView:
         """Closes an auction now."""
         return cast("models.AuctionView", await self._house.request("POST", path_of("auctions", id, "close"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
-    async def cancel_auction(self, id: str, body: models.ManageAuctionRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.AuctionView:
+    async def cancel_auction(self, id: str, body: models.EndAuctionRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.AuctionView:
         """Cancels an auction."""
         return cast("models.AuctionView", await self._house.request("POST", path_of("auctions", id, "cancel"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
-    async def cancel_auction_by_old_path(self, id: str, body: models.ManageAuctionRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.AuctionView:
+    async def cancel_auction_by_old_path(self, id: str, body: models.EndAuctionRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.AuctionView:
         """The same as /auctions/:id/cancel."""
         return cast("models.AuctionView", await self._house.request("POST", path_of("auction", id, "cancel"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 

@@ -227,36 +227,42 @@ BidsBody = TypedDict("BidsBody", {
     "next": NotRequired[int],
 })
 
-_ManageAuctionRequest_expect = TypedDict("_ManageAuctionRequest_expect", {
+_EndAuctionRequest_expect = TypedDict("_EndAuctionRequest_expect", {
     "seq": NotRequired[int],
     "closesAt": NotRequired[int],
 })
 
+EndAuctionRequest = TypedDict("EndAuctionRequest", {
+    "unlessReconnecting": NotRequired[bool],
+    "expect": NotRequired[_EndAuctionRequest_expect],
+    "reason": NotRequired[str],
+})
+
 ManageAuctionRequest = TypedDict("ManageAuctionRequest", {
-    "expect": NotRequired[_ManageAuctionRequest_expect],
+    "expect": NotRequired[_EndAuctionRequest_expect],
     "reason": NotRequired[str],
 })
 
 ExtendAuctionRequest = TypedDict("ExtendAuctionRequest", {
     "byMs": int,
-    "expect": NotRequired[_ManageAuctionRequest_expect],
+    "expect": NotRequired[_EndAuctionRequest_expect],
     "reason": NotRequired[str],
 })
 
 DirectLotRequest = TypedDict("DirectLotRequest", {
-    "expect": NotRequired[_ManageAuctionRequest_expect],
+    "expect": NotRequired[_EndAuctionRequest_expect],
     "reason": NotRequired[str],
 })
 
 ReopenLotRequest = TypedDict("ReopenLotRequest", {
-    "expect": NotRequired[_ManageAuctionRequest_expect],
+    "expect": NotRequired[_EndAuctionRequest_expect],
     "reason": NotRequired[str],
     "override": NotRequired[list[Literal['collected', 'shipping', 'lost', 'paid', 'discounted', 'written_off', 'cancelled', 'corrected', 'resold', 'offered', 'settled']]],
 })
 
 SetAskingBidRequest = TypedDict("SetAskingBidRequest", {
     "amount": int,
-    "expect": NotRequired[_ManageAuctionRequest_expect],
+    "expect": NotRequired[_EndAuctionRequest_expect],
     "reason": NotRequired[str],
 })
 
@@ -265,7 +271,7 @@ PlaceFloorBidRequest = TypedDict("PlaceFloorBidRequest", {
     "amount": int,
     "multiplier": NotRequired[int],
     "source": NotRequired[Literal['room', 'telephone']],
-    "expect": NotRequired[_ManageAuctionRequest_expect],
+    "expect": NotRequired[_EndAuctionRequest_expect],
     "reason": NotRequired[str],
 })
 
@@ -273,13 +279,13 @@ HammerLotRequest = TypedDict("HammerLotRequest", {
     "paddle": NotRequired[int],
     "belowReserve": NotRequired[bool],
     "unlessReconnecting": NotRequired[bool],
-    "expect": NotRequired[_ManageAuctionRequest_expect],
+    "expect": NotRequired[_EndAuctionRequest_expect],
     "reason": NotRequired[str],
 })
 
 PassLotRequest = TypedDict("PassLotRequest", {
     "unlessReconnecting": NotRequired[bool],
-    "expect": NotRequired[_ManageAuctionRequest_expect],
+    "expect": NotRequired[_EndAuctionRequest_expect],
     "reason": NotRequired[str],
 })
 
@@ -289,6 +295,7 @@ EnterPaperResultRequest = TypedDict("EnterPaperResultRequest", {
     "multiplier": NotRequired[int],
     "belowReserve": NotRequired[bool],
     "overrides": NotRequired[bool],
+    "unlessReconnecting": NotRequired[bool],
     "reason": NotRequired[str],
 })
 
@@ -703,6 +710,7 @@ ControlSaleRequest = TypedDict("ControlSaleRequest", {
 
 CloseSaleRequest = TypedDict("CloseSaleRequest", {
     "withdraw": NotRequired[bool],
+    "unlessReconnecting": NotRequired[bool],
     "section": NotRequired[str | Literal['~']],
     "version": NotRequired[int],
     "reason": NotRequired[str],
@@ -1285,7 +1293,7 @@ BlocksBody = TypedDict("BlocksBody", {
 RemoveBidsRequest = TypedDict("RemoveBidsRequest", {
     "bidderId": str,
     "reason": str,
-    "expect": NotRequired[_ManageAuctionRequest_expect],
+    "expect": NotRequired[_EndAuctionRequest_expect],
 })
 
 RemoveSaleBidsRequest = TypedDict("RemoveSaleBidsRequest", {
@@ -1302,7 +1310,7 @@ ExecuteWrittenBidRequest = TypedDict("ExecuteWrittenBidRequest", {
     "paddle": int,
     "amount": NotRequired[int],
     "holdsBid": NotRequired[bool],
-    "expect": NotRequired[_ManageAuctionRequest_expect],
+    "expect": NotRequired[_EndAuctionRequest_expect],
     "reason": NotRequired[str],
 })
 
@@ -3306,6 +3314,7 @@ ImportResultsRequest = TypedDict("ImportResultsRequest", {
     "results": list[_ImportResultsRequest_results],
     "unsold": NotRequired[list[_ImportResultsRequest_unsold]],
     "holdsMail": NotRequired[bool],
+    "unlessReconnecting": NotRequired[bool],
     "premiumBasisPoints": NotRequired[int],
     "platformPaddle": NotRequired[int],
     "dryRun": NotRequired[bool],
@@ -3811,11 +3820,18 @@ _ServersBody_groups_unreachableSales = TypedDict("_ServersBody_groups_unreachabl
     "waitsUntil": NotRequired[int],
 })
 
+_ServersBody_groups_unreachableItems = TypedDict("_ServersBody_groups_unreachableItems", {
+    "auctionId": str,
+    "since": int,
+    "waitsUntil": NotRequired[int],
+})
+
 _ServersBody_groups = TypedDict("_ServersBody_groups", {
     "group": int,
     "ready": bool,
     "servers": list[_ServersBody_groups_servers],
     "unreachableSales": NotRequired[list[_ServersBody_groups_unreachableSales]],
+    "unreachableItems": NotRequired[list[_ServersBody_groups_unreachableItems]],
 })
 
 _ServersBody_cluster_spare = TypedDict("_ServersBody_cluster_spare", {
@@ -5685,6 +5701,7 @@ _StreamEvent26 = TypedDict("_StreamEvent26", {
     "lot": str,
     "kind": Literal['fair_warning', 'note'],
     "text": str,
+    "seq": NotRequired[int],
 })
 
 _StreamEvent27 = TypedDict("_StreamEvent27", {

@@ -8,6 +8,8 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { nameSection } from '../../evening/section-list.tsx'
 import { type Catalogue, loadCatalogue, narrowCatalogue } from '../../staff/catalogue.ts'
+import { describeMissing, endOrAsk } from '../../staff/missing-bidders.ts'
+import { useRecovery } from '../../staff/recovery.tsx'
 import { hasEnded } from './lot-fields.tsx'
 import { changeSale, listSkipped } from './whole-sale.ts'
 
@@ -25,6 +27,7 @@ export function CloseLotsButton({
   section,
 }: CloseLotsProps): JSX.Element {
   const app = useApp()
+  const recovery = useRecovery(saleId)
   async function closeAll(): Promise<void> {
     const { lots: all, sale } = narrowCatalogue(await loadCatalogue(app.http, saleId), section)
     const lots = all.filter(({ terms }) => !hasEnded(terms))
@@ -36,13 +39,17 @@ export function CloseLotsButton({
     const warning = t`Lots not yet called: ${uncalled}. Their absentee bids count, so enter any paper results first.`
     const isFinal = lots.some(({ view }) => view.format !== 'english')
     const sentences = [
+      describeMissing(recovery),
       section && `${nameSection(sale, section)}:`,
       question,
       uncalled > 0 && warning,
       isFinal && t`Sealed and Dutch lots cannot be reopened.`,
     ]
     if (!(await app.ask(sentences.filter(Boolean).join(' '), t`Close the lots`))) return
-    const result = await changeSale(app, sale, 'close', section ? { section } : {})
+    const result = await endOrAsk(app.ask, (override) =>
+      changeSale(app, sale, 'close', { ...override, ...(section && { section }) }),
+    )
+    if (result === undefined) return
     if (result.skippedCount === 0) return app.say(t`Bidding has ended.`, 'good')
     const advice =
       result.skipped[0]?.code === 'paddle_needed'
@@ -69,7 +76,10 @@ export function CallOffButton({
       running.length < lots.length && t`Lots that were already sold stay sold.`,
     ]
     if (!(await app.ask(sentences.filter(Boolean).join(' '), t`Withdraw the lots`))) return
-    const result = await changeSale(app, sale, 'close', { withdraw: true })
+    const result = await endOrAsk(app.ask, (override) =>
+      changeSale(app, sale, 'close', { ...override, withdraw: true }),
+    )
+    if (result === undefined) return
     if (result.skippedCount === 0) app.say(t`The sale is called off.`, 'good')
     else app.say(t`These lots could not be withdrawn: ${listSkipped(result)}.`, 'bad')
   }

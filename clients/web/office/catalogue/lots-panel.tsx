@@ -23,6 +23,7 @@ import { useLive } from '../../base/ui/use-live.ts'
 import type { Lot } from '../../staff/catalogue.ts'
 import { ListBar, ListFilter } from '../../staff/list-bar.tsx'
 import { Menu } from '../../staff/menu.tsx'
+import { endOrAsk } from '../../staff/missing-bidders.ts'
 import { Link, ListPanel, Name } from '../../staff/parts.tsx'
 import { useMay } from '../../staff/permissions.tsx'
 import { Table } from '../../staff/table.tsx'
@@ -131,7 +132,9 @@ function LotList({
         ? t`“Reopen” on its page brings it back.`
         : t`Sealed and Dutch lots cannot be reopened.`
     if (await app.ask(`${question} ${wayBack}`, t`Withdraw`))
-      await app.http.manage(view.id, 'cancel', { expect: { seq: view.seq } })
+      await endOrAsk(app.ask, (override) =>
+        app.http.manage(view.id, 'cancel', { ...override, expect: { seq: view.seq } }),
+      )
   }
   async function remove({ terms }: Lot): Promise<void> {
     if (await app.ask(t`Delete lot ${terms.lot}? This cannot be undone.`, t`Delete`))
