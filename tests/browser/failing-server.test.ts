@@ -8,7 +8,7 @@ import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { TestCluster } from '../support/cluster.ts'
-import { findButton, findLink, toPhotoFile, waitForText } from '../support/journey.ts'
+import { findButton, findLink, pressInMore, toPhotoFile, waitForText } from '../support/journey.ts'
 import {
   freePort,
   type House,
@@ -403,21 +403,21 @@ describe.runIf(here)('with one server', () => {
     await goTo(bidder, `#/auction/${clock}`)
     const phone = await signIn(house.url, house.operatorToken())
     const laptop = await signIn(house.url, house.operatorToken(), { width: 1280, height: 800 })
-    await goTo(phone, `#/manage/${timed.id}/run`)
-    await goTo(laptop, `#/manage/${live.id}/run`)
-    await findButton(laptop, 'Close the remaining lots').waitFor()
+    await goTo(phone, `#/manage/${timed.id}/evening`)
+    await goTo(laptop, `#/manage/${live.id}/evening`)
+    await findButton(laptop, 'Pause').waitFor()
 
     await house.stop('SIGKILL')
     house = await start()
     await until('the question says that bidders are reconnecting', async () => {
-      await findButton(phone, 'Close now').click()
+      await pressInMore(phone, 'Close now', 'Bidding')
       const isWarned = (await phone.locator('#question').innerText()).includes('bidders are reconnecting')
       if (!isWarned) await findButton(phone, 'Go back').click()
       return isWarned
     })
     await keepScreenshot(phone, 'failing-5-close-timed')
 
-    await findButton(laptop, 'Close the remaining lots').click()
+    await pressInMore(laptop, 'Close the remaining lots', 'Bidding')
     await findButton(laptop, 'Close the lots').click()
     await waitForText(laptop, 'Their bids on the open lot may still be on the way.')
     await keepScreenshot(laptop, 'failing-5-close-live')
