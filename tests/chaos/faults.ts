@@ -333,7 +333,12 @@ export const restartAll = async (scene: Scene, closing = 40): Promise<void> => {
 }
 
 /** Stops a process gracefully and restarts it. `main` selects another build's `main.js`. */
-export async function restart(scene: Scene, station: Station, main?: string): Promise<void> {
+export async function restart(
+  scene: Scene,
+  station: Station,
+  main?: string,
+  env?: NodeJS.ProcessEnv,
+): Promise<void> {
   await wave(scene, 20, 1_500, 5_000)
   const sinceMs = performance.now()
   const { code, signal } = await station.stop()
@@ -341,14 +346,14 @@ export async function restart(scene: Scene, station: Station, main?: string): Pr
   scene.note(`${station.name} stopped in ${Math.round(performance.now() - sinceMs)} ms`)
   await untilAnyBids(scene, performance.now(), 'stopToNextBid')
   if (main !== undefined) station.runsNext(main)
-  await startAgain(scene, station)
+  await startAgain(scene, station, env)
   scene.count('restarts')
 }
 
 /** Starts a process, and waits until it is ready or has caught up. */
-export async function startAgain(scene: Scene, station: Station): Promise<void> {
+export async function startAgain(scene: Scene, station: Station, env?: NodeJS.ProcessEnv): Promise<void> {
   const { cluster } = scene
-  await station.start()
+  await station.start(env)
   if (cluster.servers.includes(station)) await readyAgain(scene, station)
   if (cluster.nodes.includes(station)) await cluster.untilCaughtUp(station)
 }

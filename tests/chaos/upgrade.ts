@@ -16,6 +16,7 @@ import { join } from 'node:path'
 import { call, removeFolder, temporaryFolder, until } from '../support/processes.ts'
 import {
   currentBuild,
+  holdUpgrade,
   lastRelease,
   unpackBuild,
   unpackRelease,
@@ -56,7 +57,7 @@ export async function playUpgrade(
     const scenery = {
       name: 'upgrade',
       ...whole,
-      env: { ...patient, HOLD_MARTILLO_UPGRADE: release.version },
+      env: patient,
       auctions: opening,
       ...stage,
       mainOf: () => builds.older,
@@ -75,9 +76,14 @@ async function upgrade(scene: Scene, builds: Builds, backCount: number): Promise
   const { older, newer } = builds
   const { nodes, servers, monitors, notifier } = scene.cluster
   const all = [...nodes, ...servers, ...monitors, ...(notifier === undefined ? [] : [notifier])]
+  // Only one state node has the hold, which must be enough.
+  const holder = nodes.at(-1) as Station
+  const upgradeOne = (station: Station): Promise<void> =>
+    restart(scene, station, newer, station === holder ? holdUpgrade() : {})
+
   for (const [at, station] of all.entries()) {
     if (at === nodes.length - 1) await killLeader(scene, 10)
-    await restart(scene, station, newer)
+    await upgradeOne(station)
     const isLast = station === monitors.at(-1)
     if ([...servers, ...monitors].includes(station) && !isLast) await staysOff(scene, all.slice(at + 1))
   }
@@ -86,9 +92,9 @@ async function upgrade(scene: Scene, builds: Builds, backCount: number): Promise
     .slice(0, backCount)
   for (const station of returning) await restart(scene, station, older)
   if (returning.length > 0) await staysOff(scene, returning)
-  for (const station of returning) await restart(scene, station, newer)
+  for (const station of returning) await upgradeOne(station)
   scene.count('wentBack', returning.length)
-  await endHold(scene)
+  await endHold(scene, holder)
   await Promise.all([nodes[0], servers[0], monitors[0]].map((station) => isRefused(scene, station, builds)))
 }
 
@@ -112,17 +118,22 @@ async function staysOff(scene: Scene, behind: readonly Station[]): Promise<void>
 const nameInCluster = (name: string): string =>
   name.startsWith('node-') ? `state:${name.slice(5)}` : `${name.split('-')[0]}:${name}`
 
-/** Restarts a server without the hold, and waits until it has switched the features on by itself. */
-async function endHold(scene: Scene): Promise<void> {
+/** Restarts the node without its hold, and waits until a server has switched the features on by itself. */
+async function endHold(scene: Scene, holder: Station): Promise<void> {
   const server = scene.cluster.servers[0] as Station
   async function listFeaturesOff(): Promise<readonly string[] | undefined> {
     const { body } = await call(server.url, 'GET', '/house', { token: scene.cluster.operatorToken() })
     return body['featuresOff'] as readonly string[] | undefined
   }
+  await until('the server names the hold', async () => {
+    const { body } = await call(server.url, 'GET', '/house/readiness', {
+      token: scene.cluster.operatorToken(),
+    })
+    return JSON.stringify(body).includes('upgrade_held')
+  })
   if ((await listFeaturesOff())?.length === 0) scene.missed.push('switched on in spite of the hold')
 
-  await server.stop()
-  await server.start({ HOLD_MARTILLO_UPGRADE: undefined })
+  await restart(scene, holder)
   await until('the features are on', async () => (await listFeaturesOff())?.length === 0)
   scene.count('featuresSwitchedOn')
 }

@@ -42,7 +42,7 @@ const threeGroups = { MARTILLO_GROUP_COUNT: '3' }
 
 /** For each step, the statement of the build before which the process dies, and a further condition. */
 const killSteps = {
-  'during the backup': ['if (bavail * bsize < reserveBytes)'],
+  'during the backup': ['if (fits) yield chunk;'],
   'after the backup': ['logger.info("upgrade_backed_up"'],
   'before the floor': ['holdsFloor = false;'],
   'before the switch': ['const firstTry = this.#try();'],
@@ -58,7 +58,11 @@ function withFaults(build: Build): Build {
     faulty = editBuild(faulty, statement, () => `${kill} ${statement}`)
   }
   const isFull = 'process.getBuiltinModule("fs").existsSync(process.env.TEST_FULL ?? "")'
-  return editBuild(faulty, 'bavail * bsize < reserveBytes', (test) => `${isFull} || ${test}`)
+  return editBuild(
+    faulty,
+    'const { bavail, bsize } = await statfs(this.#folder);',
+    (statement) => `if (${isFull}) return 0; ${statement}`,
+  )
 }
 
 const previous = unpackRelease(lastRelease(), join(folder, 'previous'))
@@ -233,14 +237,14 @@ describe('three groups of a release below the floor', () => {
 })
 
 test('COMPAT19: a hold for an older release refuses the start on its data, and is harmless once it is forgotten', async () => {
-  const older = lastRelease(`${lastRelease().version}-dev`)
+  const older = lastRelease(lastRelease().version)
   const olderMain = unpackRelease(older, join(folderForTest(), 'older'))
   const dataDir = join(folderForTest(), 'data')
   const env = { HOLD_MARTILLO_UPGRADE: older.version }
   const first = await houseForTest({ dataDir, main: olderMain })
   const lot = await createLot(first.url, first.operatorToken())
   const before = await readLot(first.url, lot)
-  await first.kill()
+  await first.stop('SIGKILL')
 
   await expect(houseForTest({ dataDir, main: next, env })).rejects.toThrow(`the way back to ${older.version}`)
   const back = await houseForTest({ dataDir, main: olderMain })
@@ -248,7 +252,7 @@ test('COMPAT19: a hold for an older release refuses the start on its data, and i
   await back.stop()
 
   // After a kill, only the log knows that the features have been switched on.
-  await (await houseForTest({ dataDir, main: previous })).kill()
+  await (await houseForTest({ dataDir, main: previous })).stop('SIGKILL')
   const upgraded = await houseForTest({ dataDir, main: next, env })
   expect(await read(upgraded, '/house')).toMatchObject({ featuresOff: [] })
 })

@@ -10,14 +10,14 @@ import { type NewerField, refuseNewerFields } from './newer-fields.ts'
 /** The newer fields and queries that the previous release may ignore, by the reason why no page suffers from that. */
 const harmless: Record<string, readonly string[]> = {
   'A page sends it only after a refusal that the previous release does not give': [
-    'POST /auction/:id/cancel unlessReconnecting',
-    'POST /auctions/:id/cancel unlessReconnecting',
-    'POST /auctions/:id/paper-result unlessReconnecting',
-    'POST /sales/:id/close unlessReconnecting',
+    'POST /auction/{id}/cancel unlessReconnecting',
+    'POST /auctions/{id}/cancel unlessReconnecting',
+    'POST /auctions/{id}/paper-result unlessReconnecting',
+    'POST /sales/{id}/close unlessReconnecting',
   ],
   'No page sends it': [
-    'POST /auctions/:id/close unlessReconnecting',
-    'POST /sales/:id/results/import unlessReconnecting',
+    'POST /auctions/{id}/close unlessReconnecting',
+    'POST /sales/{id}/results/import unlessReconnecting',
   ],
 }
 

@@ -83,7 +83,11 @@ export const biddingPlays = {
     if (lot.live) await stage.act('olga', 'placeFloorBid', `/auctions/${lot.id}/floor-bid`, floorBid)
     else await bid(stage, { ...move, guest: move.other }, lot, 9_000)
     if (values.random.chance(0.7)) await endLot(stage, lot)
-    else await stage.act('olga', 'cancelAuction', `/auctions/${lot.id}/cancel`, { reason: 'Damaged' })
+    else
+      await stage.act('olga', 'cancelAuction', `/auctions/${lot.id}/cancel`, {
+        reason: 'Damaged',
+        unlessReconnecting: false,
+      })
   },
 
   /** The guest lowers a mistaken maximum. A rival may then bid between the two amounts. */
@@ -131,7 +135,12 @@ export const biddingPlays = {
     const lot = stage.drawValues(move, view).findOpenLot()
     const paddle = view.findPaddle(stage.cast.findId(move.sale), stage.cast.findId(move.guest))?.paddle
     if (lot === undefined) return
-    const body = { paddle, amount: lot.askingBid + 2_000, multiplier: lot.multiplier }
+    const body = {
+      paddle,
+      amount: lot.askingBid + 2_000,
+      multiplier: lot.multiplier,
+      unlessReconnecting: false,
+    }
     await stage.act('olga', 'enterPaperResult', `/auctions/${lot.id}/paper-result`, body)
   },
 

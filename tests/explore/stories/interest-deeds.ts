@@ -92,7 +92,7 @@ export const interestPlays = {
   },
 
   async callOff(stage, { sale, staff }) {
-    const body = { withdraw: true, reason: 'A storm' }
+    const body = { withdraw: true, reason: 'A storm', unlessReconnecting: false }
     await stage.act(staff, 'closeSale', `/sales/${stage.cast.findId(sale)}/close`, body)
   },
 } satisfies Record<string, Play>

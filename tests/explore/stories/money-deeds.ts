@@ -173,7 +173,11 @@ export const moneyPlays = {
   async returnDeposits(stage, { sale }, view) {
     const { id, lots = [], paddles = [] } = view.findSale(stage.cast.findId(sale)) ?? {}
     if (paddles.some(({ deposit }) => deposit > 0) && lots.some(({ status }) => status === 'scheduled'))
-      await stage.act('olga', 'closeSale', `/sales/${id}/close`, { withdraw: true, reason: 'A storm' })
+      await stage.act('olga', 'closeSale', `/sales/${id}/close`, {
+        withdraw: true,
+        reason: 'A storm',
+        unlessReconnecting: false,
+      })
     const { deposits } = (await stage.deployment.read(`/sales/${id}/checkout`)).body
     if (deposits !== undefined)
       await stage.act('olga', 'returnDeposits', `/sales/${id}/deposit-refunds`, { amount: deposits.total })
