@@ -43,8 +43,13 @@ describe('hello', () => {
     const greeting = unpackTuple(encodeGreeting(new Uint8Array(32), true))
     const [magic, , , ...rest] = greeting
     expect(decodeGreeting(packTuple([magic, 5, 99, ...rest, 'more']))).toEqual({ hasSecret: true })
-    const hello = helloOf('peer', 3, { features: [1, 70] })
+    const hello = helloOf('peer', 3, { features: [1, 70], hold: '0.13.0' })
     expect(decodeHello(packTuple([...unpackTuple(encodeHello(hello)), 'more']))).toEqual(hello)
+  })
+
+  it('COMPAT15: a hold leaves the place empty in which release 0.13.0 decodes a flag', () => {
+    const hello = helloOf('peer', 3, { features: [1], hold: '0.13.0' })
+    expect(unpackTuple(encodeHello(hello)).slice(9)).toEqual([[1], null, '0.13.0'])
   })
 
   it('PEER3: a node is refused for its cluster, its settings, its id and its role; the reason names both', () => {
