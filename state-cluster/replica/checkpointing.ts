@@ -75,6 +75,7 @@ export class Checkpointing {
   /** The pacer of the latest checkpoint. */
   #pacer: CheckpointPacer | undefined
   #isStopped = false
+  #hasResumed = false
 
   constructor(options: CheckpointingOptions) {
     this.#options = options
@@ -84,8 +85,10 @@ export class Checkpointing {
     return this.#work !== undefined
   }
 
-  /** Completes a checkpoint that a crash interrupted. */
+  /** Completes a checkpoint that a crash interrupted. Only the first call does anything. */
   finish(): void {
+    if (this.#hasResumed) return
+    this.#hasResumed = true
     this.#keepBusy(this.#options.applied().checkpointer.resume())
   }
 
@@ -116,6 +119,11 @@ export class Checkpointing {
       (unsaved > 0 && (tick - this.#beganAtTick) * tickMs >= checkpointMs)
     if (!isDue) {
       if (tick > this.#removedAtTick) this.#removeSome(tick)
+      return
+    }
+    // A new node waits for peers before it starts its replicas, and can want a checkpoint meanwhile.
+    if (!this.#hasResumed) {
+      this.finish()
       return
     }
     if (!applied.gatherAhead()) {
