@@ -8,7 +8,13 @@
  */
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { WaitReason } from '../../protocol/auctions/recovery.ts'
-import { hashBidder, movingBiddersMax, type SentAway, sampleHashes } from '../../state-cluster/engine.ts'
+import {
+  hashBidder,
+  lostBiddersMin,
+  movingBiddersMax,
+  type SentAway,
+  sampleHashes,
+} from '../../state-cluster/engine.ts'
 import { type BidderSocket, listPolling, probeSockets } from './returned-bidders.ts'
 import { type Caller, isBidder, isLeaving, listBidderHashes, Visitors } from './visitors.ts'
 
@@ -101,10 +107,16 @@ export class ServiceWatch {
   }
 
   /** A sample of the bidders who would be lost with this server. `connected` are the owners of the open sockets. */
-  sampleConnected(connected: Iterable<Caller>): readonly number[] {
-    if (this.#biddersAtDrain !== undefined) return this.#biddersAtDrain
+  sampleConnected(connected: Iterable<Caller>, takesSample = true): readonly number[] {
+    const hashes = this.#biddersAtDrain ?? this.#listConnected(connected)
+    // Fallback for release 0.13.0, whose rules wait only if all twenty are lost. A fair sample would seldom be.
+    return takesSample ? sampleHashes(hashes) : [...new Set(hashes)].slice(0, lostBiddersMin)
+  }
+
+  /** In the order of their arrival. */
+  #listConnected(connected: Iterable<Caller>): readonly number[] {
     const present = listBidderHashes(this.#addPolling(connected))
-    return sampleHashes(present.concat(listBidderHashes(this.#listDropped(present))))
+    return present.concat(listBidderHashes(this.#listDropped(present)))
   }
 
   /** The bidders whose sockets have just broken, if they outnumber those who remain. Single phones drop out all the time. */
@@ -190,7 +202,7 @@ export class ServiceWatch {
 
   /** Call before a drain is announced, with the owners of the open sockets. */
   noteDrain(connected: readonly (BidderClaims | undefined)[], graceMs: number): void {
-    this.#biddersAtDrain = this.sampleConnected(connected)
+    this.#biddersAtDrain ??= this.#listConnected(connected)
     const present = [...this.#addPolling(connected)].filter(mayBid)
     const bidders = hashBidders([...present, ...this.#listDropped(listBidderHashes(present))])
     if (bidders.length > 0) this.#sentAway = { bidders, withinMs: graceMs + moveMs }

@@ -48,6 +48,16 @@ test('FAIR19 a heartbeat names the 200 bidders with the smallest hashes, whoever
   expect(sample(guests.toReversed())).toEqual(sample(guests))
 })
 
+test('FAIR19 until the group takes a sample, a heartbeat names the first twenty, also at a planned stop', () => {
+  const guests = nameGuests(72)
+  const first = guests.slice(0, 20).map(hashBidder)
+  const watch = new ServiceWatch(new ManualClock())
+  expect(watch.sampleConnected(guests.map(identify), false)).toEqual(first)
+
+  watch.noteDrain(guests.map(identify), 0)
+  expect(watch.sampleConnected([], false)).toEqual(first)
+})
+
 test.each([72, 300, 3_000])('FAIR19 no third of a room of %i is half of its sample', (size) => {
   for (const room of range(40)) {
     const guests = nameGuests(size, `room-${room}`)

@@ -7,7 +7,7 @@
 import { maxBy } from 'es-toolkit'
 import type { Logger } from '../../../lib/runtime/logger.ts'
 import type { GroupId } from '../../../protocol/ids.ts'
-import { type Command, type Conducted, compact, lostBiddersMin } from '../../../state-cluster/engine.ts'
+import { type Command, type Conducted, compact } from '../../../state-cluster/engine.ts'
 import type { BidderSocket } from '../returned-bidders.ts'
 import type { ServiceWatch } from '../service-watch.ts'
 import type { Caller } from '../visitors.ts'
@@ -39,9 +39,7 @@ export function buildReachReport(
   const { awaitsVisitor, missing, takesSample } = reply
 
   const visitedAtMs = Math.floor(nowMs - visitors.quietMs)
-  const sample = service.sampleConnected(listOwners(listSockets()))
-  // Fallback for release 0.13.0, whose rules would take any twenty of a larger sample who miss a planned stop for a lost room.
-  const bidders = takesSample ? sample : sample.slice(0, lostBiddersMin)
+  const bidders = service.sampleConnected(listOwners(listSockets()), takesSample === true)
   const returned = missing
     ? service.listReturned(listSockets(), missing.bidders, nowMs - missing.lostAtMs)
     : []
