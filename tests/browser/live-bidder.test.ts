@@ -114,7 +114,10 @@ test.runIf(here)('TAP15 the bid button stays in place and uncovered through five
   await page.evaluate('delete window.sightings')
 })
 
-test.runIf(here)('SALE5 only a later bid ends a fair warning, whichever reaches the page first', async () => {
+test.runIf(here).each([
+  ['with its number', (frame: string) => frame],
+  ['without one', (frame: string) => frame.replace(/("kind":"fair_warning","text":"[^"]*"),"seq":\d+/, '$1')],
+])('SALE5 only a later bid ends a fair warning %s, whichever reaches the page first', async (_, rewrite) => {
   const { lots } = await createSale({ mode: 'live' })
   const lot = lots[0] as AuctionId
   await operator.direct(lot, 'open', {})
@@ -123,8 +126,9 @@ test.runIf(here)('SALE5 only a later bid ends a fair warning, whichever reaches 
   let heldWord: string | undefined
   const held: (() => void)[] = []
   await page.routeWebSocket(/\/ws$/, (socket) =>
-    socket.connectToServer().onMessage((frame) => {
-      if (heldWord !== undefined && String(frame).includes(heldWord)) held.push(() => socket.send(frame))
+    socket.connectToServer().onMessage((sent) => {
+      const frame = rewrite(String(sent))
+      if (heldWord !== undefined && frame.includes(heldWord)) held.push(() => socket.send(frame))
       else socket.send(frame)
     }),
   )

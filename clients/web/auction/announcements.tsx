@@ -7,13 +7,14 @@
 
 import { signal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { useLayoutEffect, useMemo } from 'preact/hooks'
+import { useLayoutEffect } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { StreamEventBody } from '../../../protocol/socket/server-frames.ts'
 import { isEnded } from '../../core/index.ts'
 import { t } from '../base/text.ts'
 import { Icon } from '../base/ui/icon.tsx'
 import { momentInWords } from '../base/words.ts'
+import { useOvertakenByTime } from './unnumbered-warning.ts'
 
 const notesShown = 3
 
@@ -37,10 +38,9 @@ export function useWarning(
   auction: AuctionView | undefined,
 ): Announced | undefined {
   const warning = said.findLast(({ kind }) => kind === 'fair_warning')
-  // Fallback for release 0.13.0, whose warnings have no number. They apply to the lot as the page had it when they came.
-  const seqOnArrival = useMemo(() => auction?.seq, [warning, auction?.id])
-  if (auction === undefined || isEnded(auction)) return undefined
-  return auction.seq <= (warning?.seq ?? seqOnArrival ?? 0) ? warning : undefined
+  const isOvertaken = useOvertakenByTime(warning, auction)
+  if (warning === undefined || auction === undefined || isEnded(auction)) return undefined
+  return (warning.seq === undefined ? isOvertaken : auction.seq > warning.seq) ? undefined : warning
 }
 
 export function Announcements({ said, auction }: AnnouncementsProps): JSX.Element {
