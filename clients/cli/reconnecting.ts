@@ -2,7 +2,7 @@
 
 export const unlessReconnecting = [
   '--unless-reconnecting',
-  'refuse while online bidders are reconnecting after a failure; the default, except in a room-only section',
+  'refuse while online bidders are reconnecting after a failure; the default for a live lot, except in a room-only section',
 ] as const
 
 export const whileReconnecting = [

@@ -5,5 +5,5 @@ export const unlessReconnecting = z
   .boolean({ error: 'must be true or false' })
   .exactOptional()
   .describe(
-    'Refuses with `bidders_reconnecting` to end an open live lot while online bidders are reconnecting after a failure. Default: true, except in a room-only section',
+    'Refuses with `bidders_reconnecting` to end an open lot while online bidders are reconnecting after a failure. Default: true for a live lot, a hammer or a pass, except in a room-only section',
   )

@@ -286,7 +286,7 @@ export class Clerk {
     if (isSilent && !(await this.#confirm(question, t`Close now`))) return { lot, surprise: '' }
 
     this.#rostrum.choose(lot.id)
-    return this.#send(this.#http.manage(lot.id, 'close', { expect: { seq: lot.seq } }))
+    return this.#end(lot, (terms) => this.#http.manage(lot.id, 'close', terms))
   }
 
   #ask(lot: AuctionView, prompt: Prompt): Outcome {

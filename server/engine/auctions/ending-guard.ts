@@ -18,16 +18,19 @@ const lotsPerPage = 100
 interface Ending {
   /** One auction, or the sale among whose lots `includes` chooses. */
   readonly within: { readonly auctionId: AuctionId } | { readonly saleId: SaleId }
-  readonly includes: (lot: AuctionView) => boolean
+  /** Default: all of them. */
+  readonly includes?: (lot: AuctionView) => boolean
+  /** An auctioneer may also call a timed lot, whose hammer is then as final as that of a live one. */
+  readonly isHammer?: boolean
 }
 
-/** A timed lot waits for its bidders by itself, so staff who end it early mean to. */
-export const isLive = ({ live }: AuctionView): boolean => live === true
-
-/** Returns a refusal, or `undefined` if the request may go on. `unlessReconnecting: false` is the only override. */
+/**
+ * Returns a refusal, or `undefined` if the request may go on. `unlessReconnecting: false` is the only override, and `true`
+ * guards every lot. By default, a timed lot is not guarded: it waits for its bidders by itself, so staff who end it early mean to.
+ */
 export async function guardEnding(
   cluster: Cluster,
-  { includes, within }: Ending,
+  { includes = () => true, isHammer = false, within }: Ending,
   unlessReconnecting: boolean | undefined,
 ): Promise<HttpAnswer | undefined> {
   if (unlessReconnecting === false) return undefined
@@ -36,9 +39,11 @@ export async function guardEnding(
 
   // Ended lots do not count, so the retry of a request that has ended them gets its first response.
   const lots = await readLots(cluster, within)
-  for (const lot of lots.filter(({ status }) => status === 'open' || status === 'paused').filter(includes))
-    if (unlessReconnecting === true || !(await isRoomOnly(cluster, lot)))
-      return problemAnswer('bidders_reconnecting')
+  for (const lot of lots.filter(({ status }) => status === 'open' || status === 'paused').filter(includes)) {
+    const isGuarded =
+      unlessReconnecting ?? ((isHammer || lot.live === true) && !(await isRoomOnly(cluster, lot)))
+    if (isGuarded) return problemAnswer('bidders_reconnecting')
+  }
   return undefined
 }
 

@@ -26,7 +26,7 @@ import { listAuctions } from './auction-lists.ts'
 import { buildPrivate, buildTerms } from './auction-terms.ts'
 import { BidList } from './bid-list.ts'
 import { createInCurrency } from './default-currency.ts'
-import { guardEnding, isLive } from './ending-guard.ts'
+import { guardEnding } from './ending-guard.ts'
 
 export interface AuctionContext {
   readonly config: ServerConfig
@@ -100,7 +100,7 @@ export function lotHandlers(context: AuctionContext) {
       return answer
     },
     hammerLot: async (call, { belowReserve, paddle, ...body }) =>
-      (await guardLot(call, body.unlessReconnecting, isAnyLot)) ??
+      (await guardLot(call, body.unlessReconnecting, { isHammer: true })) ??
       change(context, call, (base) => ({
         type: 'hammer_lot',
         ...base,
@@ -109,10 +109,10 @@ export function lotHandlers(context: AuctionContext) {
         ...conditionsOf(body),
       })),
     passLot: async (call, body) =>
-      (await guardLot(call, body.unlessReconnecting, isAnyLot)) ??
+      (await guardLot(call, body.unlessReconnecting, { isHammer: true })) ??
       change(context, call, (base) => ({ type: 'pass_lot', ...base, ...conditionsOf(body) })),
     enterPaperResult: async (call, { belowReserve, overrides, unlessReconnecting, ...body }) =>
-      (await guardLot(call, unlessReconnecting, isLive)) ??
+      (await guardLot(call, unlessReconnecting)) ??
       change(context, call, (base) => ({
         type: 'enter_paper_result',
         ...base,
@@ -132,7 +132,7 @@ export function auctionHandlers(context: AuctionContext) {
   const end =
     (type: 'close_auction' | 'cancel_auction') =>
     async (call: Call, terms: HttpBodyOf<'endAuction'>): Promise<HttpAnswer> =>
-      (await guardLot(call, terms.unlessReconnecting, isLive)) ?? manage(type)(call, terms)
+      (await guardLot(call, terms.unlessReconnecting)) ?? manage(type)(call, terms)
   return {
     listAuctions,
     createAuction: (call, body) => createSingleAuction(context, call, body),
@@ -287,18 +287,15 @@ async function change(
   return jsonAnswer(200, wireView(await viewOf(call.cluster, auctionId)))
 }
 
-/** Guards a request that ends the auction of its path, if that is of a kind that `includes` accepts. */
+/** Guards a request that ends the auction of its path. */
 function guardLot(
   { cluster, params }: Call,
   unlessReconnecting: boolean | undefined,
-  includes: (lot: AuctionView) => boolean,
+  { isHammer = false } = {},
 ): Promise<HttpAnswer | undefined> {
   const auctionId = params['id'] as AuctionId
-  return guardEnding(cluster, { within: { auctionId }, includes }, unlessReconnecting)
+  return guardEnding(cluster, { within: { auctionId }, isHammer }, unlessReconnecting)
 }
-
-/** An auctioneer may also call a timed lot, whose hammer is then as final as that of a live one. */
-const isAnyLot = (): boolean => true
 
 async function viewOf(cluster: Cluster, auctionId: AuctionId): Promise<AuctionView> {
   const view = await cluster.read(reads.auction, { auctionId })

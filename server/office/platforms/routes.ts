@@ -18,7 +18,7 @@ import type {
 } from '../../../protocol/office/platform-results.ts'
 import { lotIdOf } from '../../../protocol/sales/lots.ts'
 import { type AuctionView, type Command, type Rejected, reads } from '../../../state-cluster/index.ts'
-import { guardEnding, isLive } from '../../engine/auctions/ending-guard.ts'
+import { guardEnding } from '../../engine/auctions/ending-guard.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
 import { type Explained, jsonAnswer } from '../../engine/http/answers.ts'
 import { actorOf, identityOf, propose } from '../../engine/http/call-parts.ts'
@@ -87,7 +87,7 @@ function guardImport(
   { unlessReconnecting }: HttpBodyOf<'importResults'>,
 ): ReturnType<typeof guardEnding> {
   const ids = new Set(rows.map(({ lot }) => lotIdOf(saleId, lot)))
-  const includes = (lot: AuctionView): boolean => isLive(lot) && ids.has(lot.id)
+  const includes = (lot: AuctionView): boolean => ids.has(lot.id)
   return guardEnding(cluster, { within: { saleId }, includes }, unlessReconnecting)
 }
 

@@ -143,6 +143,20 @@ test.each([
   expect((await get(paths.lot)).body).toMatchObject({ status })
 })
 
+test.each([
+  ['is closed', ({ lot }: Paths) => `${lot}/close`],
+  ['is withdrawn', ({ lot }: Paths) => `${lot}/cancel`],
+  ['is closed with its sale', ({ sale }: Paths) => `${sale}/close`],
+])('FAIR9 a timed lot that %s is guarded if the request asks for that', async (_, findPath) => {
+  const paths = await newSale({ closesAt: Date.now() + 86_400_000 })
+  await failOtherServer()
+
+  const guarded = await post(findPath(paths), seller, { unlessReconnecting: true })
+  expect(guarded.body).toMatchObject({ code: 'bidders_reconnecting' })
+  expect((await get(paths.lot)).body).toMatchObject({ status: 'open' })
+  expect((await post(findPath(paths), seller, {})).status).toBe(200)
+})
+
 test('FAIR9 imported results are refused only if they would end an open live lot', async () => {
   const { clerk, lot, sale } = await newSale({ mode: 'live' })
   await post(`${lot}/open`, clerk)

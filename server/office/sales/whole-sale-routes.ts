@@ -4,7 +4,7 @@ import type { SaleChangeBody } from '../../../protocol/sales/sale-answers.ts'
 import { otherLots } from '../../../protocol/sales/sale-modes.ts'
 import { type AuctionView, type Command, noSection, type Reply } from '../../../state-cluster/index.ts'
 import { findSale } from '../../engine/access/sale-access.ts'
-import { guardEnding, isLive } from '../../engine/auctions/ending-guard.ts'
+import { guardEnding } from '../../engine/auctions/ending-guard.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../engine/http/answers.ts'
 import { actorOf, propose } from '../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../engine/http/route.ts'
@@ -35,7 +35,7 @@ export const wholeSaleHandlers = {
   resumeSale: (call, body, { id }) => control(call, id, { ...body, action: 'resume' }),
   async closeSale(call, { unlessReconnecting, withdraw, ...body }, { id: saleId }) {
     const includes = (lot: AuctionView): boolean =>
-      isLive(lot) && (body.section === undefined || body.section === (lot.section ?? otherLots))
+      body.section === undefined || body.section === (lot.section ?? otherLots)
     return (
       (await guardEnding(call.cluster, { within: { saleId }, includes }, unlessReconnecting)) ??
       control(call, saleId, { ...body, action: 'close', ...(withdraw && { withdraws: true }) })
