@@ -82,11 +82,24 @@ const ownBook = {
   number: positive,
 }
 
+/** An `Idempotency-Key` and a position in a batch fit. */
+const requestKeyLengthMax = 260
+const requestKeyError = `must be text of 1 to ${requestKeyLengthMax} characters`
+const requestKey = z
+  .string({ error: requestKeyError })
+  .min(1, { error: requestKeyError })
+  .max(requestKeyLengthMax, { error: requestKeyError })
+
 const cancelledUpTo = {
   marketId,
   upTo: positive,
   bookId: bookId.exactOptional().describe('Default: every book of the market'),
   side: side.exactOptional(),
+  requestKey: requestKey
+    .exactOptional()
+    .describe(
+      'A repeat with the same key and terms cancels nothing more. Default over HTTP: from `Idempotency-Key`',
+    ),
 }
 
 /** One request in a batch. It has the fields of its frame, except those that the whole batch shares. */

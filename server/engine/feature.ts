@@ -4,6 +4,7 @@ import type { Metrics } from '../../lib/runtime/metrics.ts'
 import type { AuctionId, SaleId } from '../../protocol/ids.ts'
 import type { OperationId } from '../../protocol/operations/index.ts'
 import type { Cluster } from '../../state-cluster/engine.ts'
+import type { FeatureWatch } from './access/features.ts'
 import type { FindStaffed } from './access/policy.ts'
 import type { Policy } from './access/rules.ts'
 import type { Arrivals } from './arrivals.ts'
@@ -89,6 +90,7 @@ export interface Engine extends Omit<EngineOptions, 'metrics'> {
   readonly clientLimits: ClientLimits
   readonly catalogues: Catalogues
   readonly backlog: Backlog
+  readonly keyedCancels: FeatureWatch
   readonly arrivals: Arrivals
   readonly exportPace: ExportPace
   readonly prover: Prover

@@ -28,6 +28,7 @@ import {
   reads,
   replyOf,
 } from '../../../state-cluster/engine.ts'
+import type { FeatureWatch } from '../access/features.ts'
 import { subjectOf } from '../auth/caller.ts'
 import type { ClientLimits } from '../auth/client-limits.ts'
 import {
@@ -75,6 +76,7 @@ export interface ExchangeContext {
   readonly clientLimits: ClientLimits
   readonly backlog: Backlog
   readonly metrics: ServerMetrics
+  readonly keyedCancels: Pick<FeatureWatch, 'isOn'>
 }
 
 export function exchangeHandlers(context: ExchangeContext) {
@@ -238,7 +240,9 @@ async function order(context: ExchangeContext, call: Call, request: TradingReque
   if (refusal !== undefined) return refusal
   const sinceMs = clock.monotonicMs()
   const groupId = cluster.groupOf(findMarket(request) as AuctionId)
-  const given = await proposeCounted(context, groupId, orderCommand(subjectOf(identity), request))
+  const setting = { takesKeys: context.keyedCancels.isOn(groupId) }
+  const command = orderCommand(subjectOf(identity), withDefaultKey(call, request, 0), setting)
+  const given = await proposeCounted(context, groupId, command)
   clientLimits.worked(identity, searchCost(request.type, given), clock.monotonicMs())
   metrics.orders.add(1, { outcome: given.ok ? 'accepted' : given.code })
   metrics.orderSeconds.observe((clock.monotonicMs() - sinceMs) / 1000)
@@ -261,6 +265,12 @@ async function order(context: ExchangeContext, call: Call, request: TradingReque
   return jsonAnswer(200, orderAnswer(reply, outcome))
 }
 
+/** A cancel-all without a key of its own is named by the `Idempotency-Key` and its position in the request. */
+function withDefaultKey(call: Call, request: TradingRequest, position: number): TradingRequest {
+  if (request.type !== 'cancel_orders' || call.request.header('idempotency-key') === '') return request
+  return { requestKey: `${call.requestId}/${position}`, ...request }
+}
+
 const answerUnknown = (): HttpAnswer => problemAnswer('outcome_unknown', { status: 409, detail: noRecord })
 
 /** Proposes a whole batch in one event-loop iteration, so that it shares one log entry. */
@@ -278,7 +288,10 @@ async function batch(
   if (refusal !== undefined) return refusal
   const sinceMs = clock.monotonicMs()
   const groupId = cluster.groupOf(marketId as AuctionId)
-  const commands = requests.map((request) => orderCommand(subjectOf(identity), request))
+  const setting = { takesKeys: context.keyedCancels.isOn(groupId) }
+  const commands = requests.map((request, at) =>
+    orderCommand(subjectOf(identity), withDefaultKey(call, request, at), setting),
+  )
   const bidders = commands.map(bidderOf)
   for (const bidder of bidders) backlog.add(bidder)
   let replies: readonly Reply[]

@@ -242,19 +242,27 @@ export function orderAnswer(
 
 export type OrderRequest = ClientFrameOf<'place_order' | 'replace_order' | 'cancel_order' | 'cancel_orders'>
 
-/**
- * Builds the command for an order request. `epoch` is that of a cancel-on-disconnect session, and otherwise
- * 0.
- */
-export function orderCommand(subject: SubjectId, asked: TradingRequest, epoch = 0): Command {
+interface OrderSetting {
+  /** Whether the group has the feature `keyed_cancels`. Until then, it would refuse a cancel-all with a key. */
+  readonly takesKeys: boolean
+  /** The epoch of a cancel-on-disconnect session. */
+  readonly epoch?: number | undefined
+}
+
+export function orderCommand(
+  subject: SubjectId,
+  asked: TradingRequest,
+  { epoch = 0, takesKeys }: OrderSetting,
+): Command {
   const { session } = asked
   if (asked.type === 'cancel_orders') {
-    const { bookId, marketId, side, type, upTo } = asked
+    const { bookId, marketId, requestKey, side, type, upTo } = asked
     const only = {
       ...(bookId !== undefined && { bookId }),
       ...(side !== undefined && { isBuy: side === 'buy' }),
     }
-    return { type, marketId, subject, session, upTo, ...only }
+    const key = takesKeys && requestKey !== undefined && { requestKey }
+    return { type, marketId, subject, session, upTo, ...only, ...key }
   }
   const { bookId, number, type } = asked
   const of = { subject, bookId, session, number }

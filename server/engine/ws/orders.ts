@@ -21,6 +21,7 @@ import {
   type Command,
   type Reply,
 } from '../../../state-cluster/engine.ts'
+import type { FeatureWatch } from '../access/features.ts'
 import { subjectOf } from '../auth/caller.ts'
 import type { ClientLimits } from '../auth/client-limits.ts'
 import {
@@ -50,6 +51,7 @@ export interface OrderContext extends CommandContext {
   readonly clientLimits: Pick<ClientLimits, 'worked'>
   /** The socket's share of the read queue. */
   readonly readOf: (session: SocketSession) => Cluster['read']
+  readonly keyedCancels: Pick<FeatureWatch, 'isOn'>
   readonly serverId: ServerId
   /** This server's epoch in a group, or `undefined` until it has registered there. */
   readonly epochOf: (groupId: GroupId) => number | undefined
@@ -75,7 +77,9 @@ export class Orders {
   ask(session: SocketSession, subject: SubjectId, frame: OrderRequest): void {
     const marketId = findMarket(frame)
     const epoch = session.tradingEpochs.get(keyOf(marketId, frame.session))
-    const added = this.#context.cluster.add(this.#groupOf(marketId), orderCommand(subject, frame, epoch))
+    const groupId = this.#groupOf(marketId)
+    const takesKeys = this.#context.keyedCancels.isOn(groupId)
+    const added = this.#context.cluster.add(groupId, orderCommand(subject, frame, { epoch, takesKeys }))
     this.#commands.wait(session, frame, added, this.#answer)
   }
 
@@ -91,7 +95,8 @@ export class Orders {
     const { marketId, requests } = unpacked
     const groupId = this.#groupOf(marketId)
     const epoch = session.tradingEpochs.get(keyOf(marketId, frame.session))
-    const commands = requests.map((request) => orderCommand(subject, request, epoch))
+    const setting = { epoch, takesKeys: this.#context.keyedCancels.isOn(groupId) }
+    const commands = requests.map((request) => orderCommand(subject, request, setting))
     const outcomes = new Map<number, Reply | ClusterErrorCode>()
     for (const [at, command] of commands.entries()) {
       const added = cluster.add(groupId, command, commands.length - 1 - at)

@@ -136,4 +136,6 @@ export const featureNumbers = {
   named_acts: 62,
   /** Lost bidders are sampled by their hashes, the single items that close first are named, and a fair warning has its lot's sequence number. */
   fair_samples: 63,
+  /** A cancel-all with a request key takes effect once, and each repeat gets its first count. */
+  keyed_cancels: 64,
 } as const satisfies Readonly<Record<string, number>>

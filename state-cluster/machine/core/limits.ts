@@ -254,6 +254,8 @@ export interface Limits {
    * Like `requestTransitMs`, for eviction by the sender's own later requests, which mostly arrive in order.
    */
   readonly requestOwnTransitMs: number
+  /** Cancel-alls remembered per group, separately from other requests. The oldest is forgotten, and its repeat runs again. */
+  readonly cancellationsMax: number
 
   /** Markets per group. A further one gets `limit_exceeded`. */
   readonly marketsMax: number
@@ -393,6 +395,7 @@ export const limits: Limits = {
   refusalsMax: 50_000,
   requestTransitMs: 15_000,
   requestOwnTransitMs: 5_000,
+  cancellationsMax: 100_000,
   marketsMax: 64,
   booksMax: 1_000,
   assetsPerMarketMax: 256,

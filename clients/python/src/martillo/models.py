@@ -5135,6 +5135,7 @@ CancelOrdersRequest = TypedDict("CancelOrdersRequest", {
     "upTo": int,
     "bookId": NotRequired[str],
     "side": NotRequired[Literal['buy', 'sell']],
+    "requestKey": NotRequired[str],
     "session": NotRequired[int],
 })
 
@@ -5173,6 +5174,7 @@ _BatchOrdersRequest_requests4 = TypedDict("_BatchOrdersRequest_requests4", {
     "upTo": int,
     "bookId": NotRequired[str],
     "side": NotRequired[Literal['buy', 'sell']],
+    "requestKey": NotRequired[str],
 })
 
 BatchOrdersRequest = TypedDict("BatchOrdersRequest", {

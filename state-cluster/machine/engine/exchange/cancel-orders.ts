@@ -3,16 +3,17 @@
  *
  * cancel_order. Input: book, session and number. Replies: book_not_found · account_not_found ·
  * order_not_found (also if it has ended) · orders_cancelled.
- * cancel_orders. Input: market, session, the highest number, and optionally a book or a side. Replies:
+ * cancel_orders. Input: market, session, the highest number, and optionally a book, a side and a request key. Replies:
  * market_not_found · account_not_found · orders_cancelled.
  * Events: order_ended, order_removed.
  *
- * Both are safe to retry, because later orders have higher numbers.
+ * Both are safe to retry, because later orders have higher numbers. A cancel-all whose `upTo` covers those too needs its key.
  *
  * Source: docs/internals/spec.md ORDER4.
  */
 import type { ApplyContext, Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
+import { nameCancellation } from './cancellation-memory.ts'
 import type { CancelOrder, CancelOrders } from './commands.ts'
 import { type EndReason, end } from './matching.ts'
 import type { Account, Order } from './order.ts'
@@ -32,10 +33,17 @@ export function cancelOrder(context: ApplyContext, command: CancelOrder): Reply 
 }
 
 export function cancelOrders(context: ApplyContext, command: CancelOrders): Reply {
-  const market = context.state.exchange.markets.get(command.marketId)
+  const { exchange, limits } = context.state
+  const market = exchange.markets.get(command.marketId)
   if (market === undefined) return refuse('market_not_found')
   const account = market.accounts.get(command.subject)
   if (account === undefined) return refuse('account_not_found')
+
+  const name = nameCancellation(account, command)
+  const firstCount =
+    name === undefined ? undefined : exchange.cancellations.findCount(name, context.atMs, limits)
+  if (firstCount !== undefined) return { ok: true, type: 'orders_cancelled', count: firstCount }
+
   const { bookId, isBuy, session, upTo } = command
   const count = endOrders(
     context,
@@ -47,6 +55,7 @@ export function cancelOrders(context: ApplyContext, command: CancelOrders): Repl
       (bookId === undefined || order.book.id === bookId) &&
       (isBuy === undefined || order.isBuy === isBuy),
   )
+  if (name !== undefined) exchange.cancellations.remember(name, count, context.atMs, limits)
   return { ok: true, type: 'orders_cancelled', count }
 }
 

@@ -215,6 +215,8 @@ export const cancelOrders = variant('cancel_orders', 104, {
   upTo: count,
   bookId: optional(id()),
   isBuy: optional(flag),
+  /** The same in each attempt, so that only the first takes effect. Needs the feature `keyed_cancels`. */
+  requestKey: added(text()),
 })
 /** The session gets a higher epoch: orders under an older one are refused. */
 export const openSession = variant('open_session', 105, {

@@ -241,6 +241,60 @@ describe('the exchange', () => {
     expect(other.no(other.replace('ann', 1, 5, 100)), 'it is filled').toBe('order_not_found')
   })
 
+  describe('ORDER4: a cancel-all with a request key', () => {
+    const cancelAll = (requestKey: string, trader = 'ann', upTo = 1_000): Command => ({
+      type: 'cancel_orders',
+      marketId: 'm',
+      subject: trader as SubjectId,
+      session: 0,
+      upTo,
+      requestKey,
+    })
+    const rest = (floor: Floor, trader = 'ann'): unknown => floor.ok(floor.order(trader, true, 1, 100))
+
+    it('takes effect once for each account and terms, and repeats its count', () => {
+      const floor = new Floor()
+      rest(floor)
+      rest(floor)
+      expect(floor.ok(cancelAll('k'))).toMatchObject({ count: 2 })
+
+      rest(floor)
+      rest(floor, 'bob')
+      expect(floor.ok(cancelAll('k'))).toMatchObject({ count: 2 })
+      expect(floor.events).toEqual([])
+      expect(floor.ok(cancelAll('k', 'bob'))).toMatchObject({ count: 1 })
+      expect(floor.ok(cancelAll('k', 'ann', 3))).toMatchObject({ count: 1 })
+    })
+
+    it('is forgotten after the request window, or beyond its own limit', () => {
+      const floor = new Floor({}, { cancellationsMax: 2 })
+      for (const key of ['a', 'b', 'c']) floor.ok(cancelAll(key))
+      rest(floor)
+      expect(floor.ok(cancelAll('b'))).toMatchObject({ count: 0 })
+      expect(floor.ok(cancelAll('a'))).toMatchObject({ count: 1 })
+
+      rest(floor)
+      floor.atMs += limits.requestWindowMs + 1
+      expect(floor.ok(cancelAll('c'))).toMatchObject({ count: 1 })
+      expect(floor.group.state.exchange.cancellations.sorted()).toHaveLength(1)
+    })
+
+    it('is still known after a restart', () => {
+      const floor = new Floor({}, { cancellationsMax: 2 })
+      for (const key of ['a', 'b', 'c']) floor.ok(cancelAll(key))
+      rest(floor)
+
+      const hash = stateHash(floor.group.state)
+      floor.group.restart()
+      expect(stateHash(floor.group.state)).toBe(hash)
+      const replies = ['b', 'd', 'c'].map((key) => floor.ok(cancelAll(key)))
+      expect(replies).toMatchObject([{ count: 0 }, { count: 1 }, { count: 0 }])
+
+      rest(floor)
+      expect(floor.ok(cancelAll('b')), 'it was the oldest').toMatchObject({ count: 1 })
+    })
+  })
+
   it('ORDER4, MARKET2: a trader ends what it had, and a suspension ends everything at once', () => {
     const floor = new Floor()
     for (const price of [100, 105, 110]) floor.ok(floor.order('ann', true, 1, price))

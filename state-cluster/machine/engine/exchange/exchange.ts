@@ -10,6 +10,7 @@ import { type Changes, Stored } from '../../core/changes.ts'
 import { DueHeap } from '../../core/due.ts'
 import { keys, type TouchedKeys } from '../../core/keys.ts'
 import type { Book } from './book.ts'
+import { CancellationMemory } from './cancellation-memory.ts'
 import type { Market } from './market.ts'
 import type { Account, Order } from './order.ts'
 import { Orders } from './orders.ts'
@@ -52,6 +53,7 @@ export class Exchange {
   readonly books = new Map<string, Book>()
   readonly orders = new Orders(this.markets)
   readonly sessions = new Sessions()
+  readonly cancellations: CancellationMemory
   accountCount = 0
   /** Good-till-date orders, by expiry. */
   readonly due = new DueHeap<Order>()
@@ -61,6 +63,7 @@ export class Exchange {
 
   constructor(changes: Changes) {
     this.changes = changes
+    this.cancellations = new CancellationMemory(changes)
   }
 
   next(): number {

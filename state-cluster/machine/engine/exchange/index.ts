@@ -8,6 +8,7 @@ import type { Domain } from '../../core/domain.ts'
 import { configureAccount, moveFunds } from './accounts.ts'
 import { bookKind } from './book.ts'
 import { cancelOrder, cancelOrders } from './cancel-orders.ts'
+import { cancellationKind } from './cancellation-memory.ts'
 import * as commands from './commands.ts'
 import { createBook, createMarket } from './create-market.ts'
 import { bookEvents, traderEvents, transferEvents } from './events.ts'
@@ -72,7 +73,13 @@ export const exchange: Domain = {
     { ...commands.placeOrder, run: placeOrder, ...mayRepeat },
     { ...commands.replaceOrder, run: replaceOrder, ...mayRepeat },
     { ...commands.cancelOrder, run: cancelOrder, ...mayRepeat },
-    { ...commands.cancelOrders, run: cancelOrders, ...mayRepeat },
+    {
+      ...commands.cancelOrders,
+      run: cancelOrders,
+      ...mayRepeat,
+      feature: ({ requestKey }: commands.CancelOrders) =>
+        requestKey === undefined ? undefined : 'keyed_cancels',
+    },
     { ...commands.openSession, run: openSession, ...ofExchange },
     { ...commands.endSession, run: endSession, ...mayRepeat },
     { ...commands.planPhases, run: planPhases, ...ofExchange },
@@ -99,7 +106,7 @@ export const exchange: Domain = {
     funds_insufficient: { code: 108, mayTurn },
   },
   parts: ({ changes }) => ({ exchange: new Exchange(changes) }),
-  rowKinds: [exchangeKind, marketKind, accountKind, bookKind, orderKind, sessionKind],
+  rowKinds: [exchangeKind, marketKind, accountKind, bookKind, orderKind, sessionKind, cancellationKind],
   *rows({ exchange }) {
     if (exchange.counter.made > 0) yield exchange.counter
     const markets = inOrder(exchange.markets.values())
@@ -108,12 +115,14 @@ export const exchange: Domain = {
     yield* exchange.books.values()
     yield* exchange.orders.sorted()
     yield* exchange.sessions.sorted()
+    yield* exchange.cancellations.sorted()
   },
   loader: (state) => new ExchangeLoader(state),
   beginEntry,
   endEntry: endOfEntry,
   /** A volatility auction keeps its remaining time. Order expiry dates and phase plans are unchanged. */
   shiftClock({ atMs, state }, fromMs) {
+    state.exchange.cancellations.shift(atMs - fromMs)
     for (const book of state.exchange.books.values()) {
       if (book.reopensAtMs === 0) continue
       book.reopensAtMs = Math.max(1, book.reopensAtMs + atMs - fromMs)

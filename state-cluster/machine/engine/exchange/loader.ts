@@ -9,6 +9,7 @@ import { corrupt } from '../../../../lib/wire/codec.ts'
 import type { Row } from '../../core/changes.ts'
 import type { DomainState, RowLoader } from '../../core/domain.ts'
 import { Book, bookKind, bookRow } from './book.ts'
+import { cancellationKind } from './cancellation-memory.ts'
 import { exchangeKind } from './exchange.ts'
 import { Market, marketKind, marketRow } from './market.ts'
 import {
@@ -58,6 +59,7 @@ export class ExchangeLoader implements RowLoader {
     else if (kind === bookKind) return this.loadBook(ordinal, value)
     else if (kind === orderKind) return this.loadOrder(ordinal, value)
     else if (kind === sessionKind) return this.loadSession(row)
+    else if (kind === cancellationKind) exchange.cancellations.load(row)
     else corrupt(`rows: kind ${kind} is none of the exchange`)
     return true
   }
