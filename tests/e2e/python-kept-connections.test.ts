@@ -94,6 +94,25 @@ asyncio.run(main())`)
   },
 )
 
+test.runIf(here).for(['original', 'copy'])(
+  'CLIENT82 Python leaves its kept connections only if a copy wins (the %s wins)',
+  async (winner) => {
+    const attempts: ServerResponse[] = []
+    const port = await serve((request, response) => {
+      if (request.method === 'GET') respondWithPort(request, response)
+      else if (attempts.push(response) === 2) attempts[winner === 'original' ? 0 : 1]?.end('{}')
+    })
+
+    const ports = await run(`
+house = House("http://127.0.0.1:${port}")
+print(asyncio.run(house.get("/")))
+asyncio.run(house.post("/bids", {}))
+print(asyncio.run(house.get("/")))`)
+    expect(findFirstUses(ports)).toEqual(winner === 'original' ? [0, 0] : [0, 1])
+    expect(attempts[1]?.req.socket).not.toBe(attempts[0]?.req.socket)
+  },
+)
+
 test.runIf(here)('CLIENT50 Python copies what is safe to repeat, unless its response has begun', async () => {
   const seen: string[] = []
   const held: ServerResponse[] = []

@@ -59,7 +59,7 @@ export async function checkDeadConnections(
 }
 
 /** Returns the id of a book in which the subject can sell. */
-async function openMarket(operator: HouseHttp, marketId: string, subject: string): Promise<string> {
+export async function openMarket(operator: HouseHttp, marketId: string, subject: string): Promise<string> {
   const id = `${marketId}:gold`
   await operator.runMarket('/markets', { id: marketId, feesTo: 'house' })
   await operator.runMarket('/books', { id, base: 'GOLD', quote: 'USD' })

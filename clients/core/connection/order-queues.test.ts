@@ -95,11 +95,12 @@ it('CLIENT27 a cancel-all leaves as it was called, and the orders that it covers
   void trade(sell(5))
   const replyTo = transport.last.sentOf('place_order')[0]?.id ?? 0
   transport.last.push({ type: 'order_placed', replyTo, ...named, number: 1, ...placed })
-  expect(transport.last.sentOf('cancel_orders')).toMatchObject([cancelAll])
+  const [first] = transport.last.sentOf('cancel_orders')
+  expect(first).toMatchObject({ ...cancelAll, requestKey: expect.any(String) })
 
   reconnect()
   const resent = transport.last.sentOf('cancel_orders')
-  expect(resent).toMatchObject([cancelAll])
+  expect(resent).toMatchObject([{ ...cancelAll, requestKey: first?.requestKey }])
   expect(transport.last.sentOf('place_order')).toEqual([])
 
   transport.last.push({ type: 'orders_cancelled', replyTo: resent[0]?.id ?? 0, count: 1 })

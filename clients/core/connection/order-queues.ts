@@ -19,14 +19,17 @@ import type { ServerFrameOf } from '../../../protocol/socket/server-frames.ts'
 import { ClientError, type ClientErrorCode } from '../errors.ts'
 import { copyRequest } from '../exchange/copy-request.ts'
 import {
+  cancelsAll,
   countMergeable,
   findTradingSession,
   listEntries,
   listShares,
+  omitRequestKeys,
   placesOrders,
   type Share,
+  withRequestKeys,
 } from '../exchange/merged-requests.ts'
-import type { Clock, Random } from '../ports.ts'
+import type { Clock, NewId, Random } from '../ports.ts'
 import type { OrderOutcome, OrderRequest } from '../session-types.ts'
 import { chooseRetryDelay } from './backoff.ts'
 import { confirm, mergeRequests, pickOutcome } from './merged-frames.ts'
@@ -56,6 +59,7 @@ interface Queue {
 export interface OrderQueuesOptions {
   readonly clock: Clock
   readonly random: Random
+  readonly newId: NewId
   readonly patienceMs: number | undefined
   /** Sends a frame. Returns false if no socket is open. */
   readonly send: (frame: OrderFrame) => boolean
@@ -84,8 +88,10 @@ export class OrderQueues {
 
   /** Rejects with `ClientError`, or with `TypeError` if JSON cannot hold the request. */
   async add(frame: OrderFrame): Promise<OrderOutcome> {
-    const { id, ...request } = copyRequest(frame)
-    const { clock, patienceMs = patienceMsDefault } = this.#options
+    const { clock, newId, patienceMs = patienceMsDefault } = this.#options
+    const { id, ...copied } = copyRequest(frame)
+    // A frame on an abandoned socket can still arrive after its repeat, and after later orders.
+    const request = cancelsAll(copied) ? withRequestKeys(copied, newId()) : copied
     const key = findTradingSession(request)
     const queue: Queue = this.#queues.get(key) ?? {
       calls: new Set(),
@@ -156,7 +162,8 @@ export class OrderQueues {
   }
 
   /** Returns false if no request waits for this response. */
-  answered(outcome: OrderOutcome): boolean {
+  answered(received: OrderOutcome): boolean {
+    const outcome = hideRequestKeys(received)
     const queue = this.#findQueue(outcome.replyTo)
     if (!queue?.inFlight) return false
 
@@ -228,6 +235,14 @@ export class OrderQueues {
     for (const call of calls) call.sentMs ??= nowMs
     queue.inFlight = { id, calls }
   }
+}
+
+function hideRequestKeys(outcome: OrderOutcome): OrderOutcome {
+  const { ignoredFields: listed, ...rest } = outcome
+  if (listed === undefined) return outcome
+
+  const ignoredFields = [...omitRequestKeys(listed)]
+  return ignoredFields.length > 0 ? { ...rest, ignoredFields } : rest
 }
 
 function isOpening({ calls }: Queue): boolean {

@@ -52,6 +52,25 @@ export function listEntries(request: OrderRequest): readonly BatchedRequest[] {
   return entries.every((entry) => entry.type === 'cancel_orders' || entry.bookId) ? entries : []
 }
 
+/**
+ * Gives each cancel-all the key by which the exchange recognises its repeats, whichever batch carries them. It is the key
+ * that a server derives from the `Idempotency-Key` of a request that goes alone.
+ */
+export function withRequestKeys(request: OrderRequest, key: string): OrderRequest {
+  const withKey = <Entry extends { readonly type?: string }>(entry: Entry, at: number): Entry =>
+    entry?.type === 'cancel_orders' ? { requestKey: `${key}/${at}`, ...entry } : entry
+
+  if (request.type !== 'batch_orders' || !Array.isArray(request.requests)) return withKey(request, 0)
+  return { ...request, requests: request.requests.map(withKey) }
+}
+
+export const cancelsAll = (request: OrderRequest): boolean =>
+  listEntries(request).some(({ type }) => type === 'cancel_orders')
+
+/** Fallback for release 0.13.0, which reports `requestKey` as unknown. The caller did not write that field. */
+export const omitRequestKeys = (paths: readonly string[]): readonly string[] =>
+  paths.filter((path) => !/(^|\.)requestKey$/.test(path))
+
 /** Returns how many of the oldest requests leave together, which is at least one. */
 export function countMergeable(
   requests: Iterable<OrderRequest>,

@@ -69,7 +69,7 @@ it('CLIENT27 whatever waits leaves together, and each caller gets their own outc
       { type: 'place_order', bookId: 'm:silver', side: 'sell', number: 2 },
       { bookId: 'm:tin', number: 3 },
       { bookId: 'm:tin', number: 4 },
-      { type: 'cancel_orders', marketId: 'm', upTo: 1_000 },
+      { type: 'cancel_orders', marketId: 'm', upTo: 1_000, requestKey: 'key/0' },
     ],
   })
   const refused = { code: 'would_take' }

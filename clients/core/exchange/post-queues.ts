@@ -14,10 +14,11 @@ import type { RequestId } from '../../../protocol/ids.ts'
 import { bodyBytesMax, ordersPerBatchMax } from '../../../protocol/limits.ts'
 import { ClientError, ProblemError } from '../errors.ts'
 import type { SendOptions } from '../http/http-requester.ts'
-import type { Clock } from '../ports.ts'
+import type { Clock, NewId } from '../ports.ts'
 import type { OrderRequest } from '../session-types.ts'
 import { buildBody, explainMissingBook, mergeBodies, pickResult } from './merged-posts.ts'
 import {
+  cancelsAll,
   countMergeable,
   findMarket,
   findReach,
@@ -27,6 +28,7 @@ import {
   listShares,
   placesOrders,
   type Share,
+  withRequestKeys,
 } from './merged-requests.ts'
 
 export interface OrderOptions extends SendOptions {
@@ -45,6 +47,7 @@ export interface Post {
 
 export interface PostQueuesOptions {
   readonly clock: Clock
+  readonly newId: NewId
   /** How long an order may wait for its turn. */
   readonly timeoutMs: number
   readonly post: (
@@ -95,7 +98,7 @@ export class PostQueues {
 
   /** Rejects with the errors of `HouseHttp`. */
   add(post: Post): Promise<object> {
-    const { clock, timeoutMs } = this.#options
+    const { clock, newId, timeoutMs } = this.#options
     const key = findTradingSession(post.request)
     const running = this.#queues.get(key)
     const queue = running ?? { calls: new Set(), batchMax: ordersPerBatchMax }
@@ -103,6 +106,8 @@ export class PostQueues {
     return new Promise((resolve, reject) => {
       const call: Call = {
         ...post,
+        // A cancel-all keeps its key when it is sent again, alone or in another batch.
+        key: post.key ?? (cancelsAll(post.request) ? (newId() as RequestId) : undefined),
         settle(result) {
           queue.calls.delete(call)
           cancelTimeout()
@@ -214,7 +219,7 @@ export class PostQueues {
     }
     if (calls.length === 1) return [await post(path, buildBody(request), key, shared)]
 
-    const requests = calls.map((call) => call.request)
+    const requests = calls.map(prepareForBatch)
     const body = await post('/orders/batch', mergeBodies(requests), undefined, {
       ...shared,
       reportsOverload: true,
@@ -223,6 +228,10 @@ export class PostQueues {
     return requests.map((one, at) => pickResult(body as BatchBody, shares[at] as Share, one, isResent()))
   }
 }
+
+/** A merged batch has an `Idempotency-Key` of its own, so its cancel-alls carry the keys of their calls. */
+const prepareForBatch = ({ key, request }: Pick<Post, 'key' | 'request'>): OrderRequest =>
+  key === undefined ? request : withRequestKeys(request, key)
 
 /** Rejects a call that waits, unless it only cancels. */
 function dropOrder({ doubtedMs, isInFlight, request, settle }: Call, why: string): void {
@@ -302,7 +311,8 @@ function takeTurn(queue: Queue, last = 0): readonly Call[] {
     return numbered
   })
 
-  const calls = oldest.slice(0, countMergeable(requests, queue.batchMax, bodyBytesMax))
+  const prepared = requests.map((request, at) => prepareForBatch({ request, key: oldest[at]?.key }))
+  const calls = oldest.slice(0, countMergeable(prepared, queue.batchMax, bodyBytesMax))
   for (const [at, call] of calls.entries()) {
     call.request = requests[at] as OrderRequest
     call.hasHadTurn = true
@@ -327,8 +337,5 @@ function mayTakeNextNumber(call: Call, result: unknown, queue: Queue): boolean {
   const calls = [...queue.calls]
   return !calls
     .slice(calls.indexOf(call) + 1)
-    .some(
-      ({ hasHadTurn, request }) =>
-        hasHadTurn && listEntries(request).some(({ type }) => type === 'cancel_orders'),
-    )
+    .some(({ hasHadTurn, request }) => hasHadTurn && cancelsAll(request))
 }

@@ -10,7 +10,7 @@ import { cutOffHeader } from '../../../protocol/http/server-status.ts'
 import { Addresses, toHttpBase } from '../connection/addresses.ts'
 import { Opaque } from '../opaque.ts'
 import type { Clock, Fetch, Random } from '../ports.ts'
-import { forgetConnections, withDispatcher } from './node-connections.ts'
+import { takeNewPool, withDispatcher } from './node-connections.ts'
 
 const ownTimeoutMs = 2_000
 /** Another server needs a new connection first. */
@@ -18,6 +18,11 @@ const otherTimeoutMs = 5_000
 
 /** A higher number is better. */
 const health = { silent: 0, unready: 1, ready: 2 }
+
+interface Finding {
+  readonly url: string
+  readonly health: number
+}
 
 /** A standard global, which the types of the language alone do not have. */
 declare const AbortController: new () => { readonly signal: unknown; abort(): void }
@@ -76,35 +81,45 @@ export class Failover extends Opaque {
   }
 
   async #moveIfBetter(): Promise<void> {
-    // A dead connection would make a healthy server look silent.
-    forgetConnections()
-    const own = await this.#findBest([this.#url], ownTimeoutMs)
+    const aborter = new AbortController()
+    const probe = async (url: string): Promise<Finding> => ({
+      url,
+      health: await this.#probe(url, aborter.signal).catch(() => health.silent),
+    })
+
+    // On a slow line, the own server responds after its time limit. That still counts while the others are probed.
+    let ownHealth = health.silent
+    const ownProbe = probe(this.#url)
+    void ownProbe.then((found) => {
+      ownHealth = found.health
+    })
+    const own = await this.#findBest([ownProbe], ownTimeoutMs)
     if (own.health === health.ready) return
-    const other = await this.#findBest(this.otherUrls, otherTimeoutMs)
-    if (other.health <= own.health) return
+
+    const other = await this.#findBest(this.otherUrls.map(probe), otherTimeoutMs)
+    aborter.abort()
+    if (other.health <= ownHealth) return
 
     this.#url = other.url
     for (const listener of [...this.#listeners]) listener(other.url)
   }
 
-  /** Probes the servers concurrently, until one is ready, all have responded or the time is up. */
-  #findBest(urls: readonly string[], timeoutMs: number): Promise<{ url: string; health: number }> {
-    const aborter = new AbortController()
-    let best = { url: this.#url, health: health.silent }
+  /** Waits until one server is ready, all have responded or the time is up. */
+  #findBest(probes: readonly Promise<Finding>[], timeoutMs: number): Promise<Finding> {
+    let best: Finding = { url: this.#url, health: health.silent }
 
     return new Promise((resolve) => {
       const finish = (): void => {
         cancelTimer()
-        aborter.abort()
         resolve(best)
       }
       const cancelTimer = this.#options.clock.setTimer(timeoutMs, finish)
-      const probes = urls.map(async (url) => {
-        const found = await this.#probe(url, aborter.signal).catch(() => health.silent)
-        if (found > best.health) best = { url, health: found }
-        if (found === health.ready) finish()
+      const compared = probes.map(async (probe) => {
+        const found = await probe
+        if (found.health > best.health) best = found
+        if (found.health === health.ready) finish()
       })
-      void Promise.all(probes).then(finish)
+      void Promise.all(compared).then(finish)
     })
   }
 
@@ -112,7 +127,8 @@ export class Failover extends Opaque {
   async #probe(url: string, signal: unknown): Promise<number> {
     const { fetch } = this.#options
     const request = { method: 'GET', headers: {}, signal }
-    const response = await fetch(`${url}/readyz`, withDispatcher(request))
+    // A dead connection would make a healthy server look silent.
+    const response = await fetch(`${url}/readyz`, withDispatcher(request, takeNewPool(url)))
     const { code, status } = JSON.parse(await response.text()) as Record<string, unknown>
 
     if (status === 'ready') return response.headers.get(cutOffHeader) ? health.unready : health.ready

@@ -25,12 +25,13 @@ import { Backoff, defaultBackoff } from '../connection/backoff.ts'
 import { overdueMs, slowBytesPerMs } from '../connection/pending-requests.ts'
 import { type TokenSource, Tokens } from '../connection/tokens.ts'
 import { ClientError, ProblemError } from '../errors.ts'
+import { omitRequestKeys } from '../exchange/merged-requests.ts'
 import { Opaque } from '../opaque.ts'
 import type { Clock, Fetch, HttpRequest, HttpResponse, NewId, Random } from '../ports.ts'
 import type { Session } from '../session.ts'
 import type { Failover } from './failover.ts'
 import { wasClosed, wasNeverSent } from './fetch-errors.ts'
-import { forgetConnections, readGeneration, withDispatcher } from './node-connections.ts'
+import { findKeptPool, leavePool, takeNewPool, withDispatcher } from './node-connections.ts'
 import { sendUpload } from './upload.ts'
 
 export interface HouseHttpOptions {
@@ -271,13 +272,13 @@ export class HttpRequester extends Opaque {
     for (let request = first; ; request = this.#withAge(first, sentMs)) {
       write?.onAttempt?.()
       const base = this.#base
-      const generation = readGeneration()
+      const pool = findKeptPool(base)
       let cause: unknown
       const received = await this.#ask(path, request, sentMs, write?.onDoubt).catch((error: unknown) => {
         // Next.js stops prerendering a page by throwing such an error from `fetch`, and must get it back unchanged.
         if (error instanceof Error && 'digest' in error) throw error
         cause = error
-        forgetConnections(generation)
+        leavePool(base, pool)
         return undefined
       })
       const isLost = received === undefined || isLostBehindProxy(received)
@@ -307,8 +308,9 @@ export class HttpRequester extends Opaque {
   }
 
   #reportWarnings(headers: HttpResponse['headers'], base: string): void {
-    const ignored = headers.get(ignoredFieldsHeader)
-    if (ignored) this.#options.onIgnoredFields?.(readIgnoredFields(ignored))
+    const listed = headers.get(ignoredFieldsHeader)
+    const ignored = listed ? omitRequestKeys(readIgnoredFields(listed)) : []
+    if (ignored.length > 0) this.#options.onIgnoredFields?.(ignored)
 
     if (!headers.get(staleHeader)) return
     this.#options.onPossiblyStale?.()
@@ -337,9 +339,9 @@ export class HttpRequester extends Opaque {
       timeoutMs = hasFile ? fileTimeoutMsDefault : timeoutMsDefault,
     } = this.#options
     const aborter = new AbortController()
-    const receive = async (base: string, sent: HttpRequest): Promise<Received> => {
+    const receive = async (base: string, sent: HttpRequest, pool: number): Promise<Received> => {
       if (sent !== request) onCopy?.()
-      const abortable = withDispatcher({ ...sent, signal: aborter.signal } as HttpRequest)
+      const abortable = withDispatcher({ ...sent, signal: aborter.signal } as HttpRequest, pool)
       const response = await (path === '/pictures'
         ? sendUpload(this.#options, base, abortable)
         : fetch(base + path, abortable))
@@ -350,10 +352,14 @@ export class HttpRequester extends Opaque {
         : { response, text: await response.text() }
     }
 
-    const generation = readGeneration()
-    const receiveAgain = (base: string): Promise<Received> => {
-      forgetConnections(generation)
-      return receive(base, this.#withAge(request, sentMs))
+    const firstBase = this.#base
+    const firstPool = findKeptPool(firstBase)
+    const receiveAgain = async (base: string): Promise<Received> => {
+      const pool = takeNewPool(base)
+      const received = await receive(base, this.#withAge(request, sentMs), pool)
+      // The original's response aborts the copy, so this copy has overtaken it.
+      if (isDecision(received)) leavePool(firstBase, firstPool, base === firstBase ? pool : undefined)
+      return received
     }
 
     const ends = [() => aborter.abort()]
@@ -361,8 +367,7 @@ export class HttpRequester extends Opaque {
       // A copy that fails, or that finds its server busy, leaves the outcome to the original.
       const sendCopy = (base: string): Promise<unknown> =>
         receiveAgain(base).then(
-          (received) =>
-            received.response.status < 500 && received.response.status !== 429 && resolve(received),
+          (received) => isDecision(received) && resolve(received),
           () => undefined,
         )
       // The original's server has failed its probe, so any outcome at the new one counts.
@@ -376,7 +381,7 @@ export class HttpRequester extends Opaque {
 
       const isBid = request.method === 'GET' ? this.#options.isUrgent : bidPaths.test(path)
       if (isBid || tradingPaths.test(path)) ends.push(this.#copyWhenOverdue(request, isBid, sendCopy))
-      receive(this.#base, request).then(resolve, reject)
+      receive(firstBase, request, firstPool).then(resolve, reject)
     })
     return attempt.finally(() => {
       for (const end of ends) end()
@@ -432,6 +437,8 @@ export function answerOf<Answer>({ response, text }: Received): Answer {
     )
   return read.value as Answer
 }
+
+const isDecision = ({ response: { status } }: Received): boolean => status < 500 && status !== 429
 
 /** A proxy responds with 502 or 504 when the server dies. The server's own errors are problems. */
 const isLostBehindProxy = (received: Received): boolean =>

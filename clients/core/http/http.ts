@@ -134,6 +134,7 @@ export class HouseHttp extends HttpRequester {
     super(options)
     this.#orders = new PostQueues({
       clock: options.clock,
+      newId: options.newId,
       timeoutMs: options.timeoutMs ?? timeoutMsDefault,
       post: (...request) => super.send('POST', ...request),
       readNumbers: async (market) => {

@@ -2,7 +2,8 @@
  * Chooses the connections of requests on Node, whose `fetch` takes a dispatcher. Other platforms choose by themselves.
  *
  * A connection can die without a word, and the idle ones beside it usually die with it. Over HTTP/2, every retry would
- * share the dead connection. So all requests use HTTP/1.1, and silence makes them leave the connections that were kept.
+ * share the dead connection. So all requests use HTTP/1.1, and an attempt after silence takes a new connection.
+ * Silence may only mean a slow line, so later requests leave the kept connections only if the silent attempt fails or loses.
  * Each request still goes through the process's dispatcher, so its proxy and its certificates apply.
  * Source: docs/internals/spec.md CLIENT82.
  */
@@ -14,19 +15,26 @@ interface Dispatcher {
   dispatch(request: { readonly origin: string }, handler: object): boolean
 }
 
-/** Counts the times that the kept connections were left. Each generation has its own pool. */
-let generation = 0
-/** The pools are used round-robin. One that was left closes its idle connections within seconds. */
+/** By a server's base URL, the pool that its requests use. A server that is not listed uses pool 0. */
+const keptPools = new Map<string, number>()
+/** The pools are used round-robin. One that is not in use closes its idle connections within seconds. */
 const poolCount = 16
+let newestPool = 0
 
-export const readGeneration = (): number => generation
+export const findKeptPool = (base: string): number => keptPools.get(base) ?? 0
+
+/** Returns a pool for an attempt that needs a new connection. Other requests stay where they are. */
+export function takeNewPool(base: string): number {
+  newestPool = (newestPool + 1) % poolCount
+  return newestPool === findKeptPool(base) ? takeNewPool(base) : newestPool
+}
 
 /**
- * Call before an attempt that follows silence, with the generation of the attempt that met it. Later requests open new
- * connections, and those in flight go on. Requests that fail together leave their pool only once.
+ * Call when an attempt in the pool `failed` has failed, or has lost to a copy in the pool `next`. Requests in flight go on,
+ * and requests that fail together leave their pool only once.
  */
-export function forgetConnections(silent = generation): void {
-  if (silent === generation) generation += 1
+export function leavePool(base: string, failed: number, next?: number): void {
+  if (failed === findKeptPool(base)) keptPools.set(base, next ?? takeNewPool(base))
 }
 
 /** Undici cannot be asked for a new connection. But it has a pool for each spelling of an origin, such as a port with zeros. */
@@ -39,8 +47,8 @@ function spellOrigin(origin: string, pool: number): string {
 const findDispatcher = (version: number): Dispatcher | undefined =>
   Reflect.get(globalThis, Symbol.for(`undici.globalDispatcher.${version}`))
 
-/** Returns the request with the option that makes Node's `fetch` follow these rules. */
-export function withDispatcher(request: HttpRequest): HttpRequest {
+/** Returns the request with the option that makes Node's `fetch` use the given pool. */
+export function withDispatcher(request: HttpRequest, pool: number): HttpRequest {
   // Node creates its dispatcher when a part of `fetch` is first used.
   Reflect.get(globalThis, 'Response')
   const legacy = findDispatcher(1)
@@ -51,7 +59,7 @@ export function withDispatcher(request: HttpRequest): HttpRequest {
   const dispatcher: Dispatcher = {
     isMockActive,
     dispatch(sent, handler) {
-      const origin = isMockActive ? sent.origin : spellOrigin(sent.origin, generation % poolCount)
+      const origin = isMockActive ? sent.origin : spellOrigin(sent.origin, pool)
       // Node gives up when no response has begun after five minutes, even during an upload. The callers have their own limits.
       const options = { ...sent, origin, allowH2: false, headersTimeout: 0 }
       // Version 8 of undici has a second kind of handler, and a second global dispatcher for it.

@@ -11,7 +11,7 @@ import { slowBytesPerMs } from '../connection/pending-requests.ts'
 import type { Clock, Fetch, HttpRequest, HttpResponse, Random } from '../ports.ts'
 import type { Session } from '../session.ts'
 import { wasClosed } from './fetch-errors.ts'
-import { forgetConnections, withDispatcher } from './node-connections.ts'
+import { findKeptPool, leavePool, takeNewPool, withDispatcher } from './node-connections.ts'
 
 /** An upload is doubted when it takes this much longer than on the slowest line. */
 const graceMs = 60_000
@@ -56,6 +56,7 @@ export async function sendUpload(
 ): Promise<HttpResponse> {
   const { clock, random, session } = options
   const backoff = new Backoff(retryBackoff, random)
+  const firstPool = findKeptPool(base)
   let patience = options.repeatsMax === 0 ? 0 : patienceMax
   /** Oldest first. */
   let attempts: Aborter[] = []
@@ -68,8 +69,7 @@ export async function sendUpload(
   }
 
   function startAgain(): void {
-    forgetConnections()
-    void start()
+    void start(takeNewPool(base))
   }
 
   function end(attempt: Aborter): void {
@@ -77,19 +77,21 @@ export async function sendUpload(
     attempt.abort()
   }
 
-  async function start(): Promise<void> {
+  async function start(pool: number): Promise<void> {
     // The oldest stays, because it is the furthest along if it still moves.
     if (attempts.length === attemptsMax) end(attempts[1] as Aborter)
     const attempt = new AbortController()
     attempts.push(attempt)
     startAfter(graceMs + (request.body as Uint8Array).length / slowBytesPerMs)
 
-    const outcome = await sendOnce(options, base, { ...request, signal: attempt.signal } as HttpRequest)
+    const abortable = withDispatcher({ ...request, signal: attempt.signal } as HttpRequest, pool)
+    const outcome = await sendOnce(options, base, abortable)
     if (!attempts.includes(attempt)) return
     const isNewest = attempt === attempts[attempts.length - 1]
     end(attempt)
 
     const { cost, response } = outcome
+    if (response) leavePool(base, firstPool, pool)
     if (cost && isNewest && patience >= cost) {
       patience -= cost
       startAfter(backoff.next())
@@ -103,7 +105,7 @@ export async function sendUpload(
     const { signal } = request as HttpRequest & Aborter
     finish = resolve
     signal.addEventListener('abort', () => resolve({}))
-    void start()
+    void start(firstPool)
   })
 
   unlisten?.()
@@ -149,7 +151,7 @@ async function closeDeadConnections(
       const aborter = new AbortController()
       const cancel = clock.setTimer(probeMs, () => resolve(aborter.abort()))
       const request = { method: 'GET', headers: {}, signal: aborter.signal }
-      void fetch(`${base}/readyz?${index}`, withDispatcher(request))
+      void fetch(`${base}/readyz?${index}`, withDispatcher(request, findKeptPool(base)))
         .then((response) => response.text())
         .then(resolve, resolve)
         .then(cancel)

@@ -22,20 +22,19 @@ from .proxies import find_proxy
 
 # Further concurrent requests to one server open connections that are not kept.
 KEPT_CONNECTIONS_MAX = 64
-POOLS_MAX = 32
+SERVERS_MAX = 32
 # A connection can die without a word to either side, and a request on it then hangs. So a server's connections are
 # trusted only just after it has responded.
 SILENT_S_MAX = 1
 # Even while some are busy, a router forgets the others after a few idle minutes.
 KEPT_S_MAX = 60
+# No server closes a connection that is younger than this.
+RECENT_S_MAX = 1
 REDIRECTS = urllib3.BaseHTTPResponse.REDIRECT_STATUSES
 REDIRECTS_MAX = 10
 
 # The callers decide what is sent again, because only they know whether that is safe.
 _NO_RETRIES = urllib3.Retry(connect=False, read=False, other=0, respect_retry_after_header=False)
-
-# Times here are the wall clock's, because the monotonic clock stands still while a computer sleeps.
-_kept_since_s = time.time()
 
 
 class Response(NamedTuple):
@@ -48,13 +47,23 @@ class WatchedRequest(Request):
     """Tells another thread that its response has begun, so that a long download is not taken for silence."""
 
     is_answered = False
+    pool: "_Pool | None" = None
+
+    def leave_pool(self) -> None:
+        """Call when a copy has won. The request's connection is probably dead, and so are those that are kept with it."""
+        if self.pool is not None:
+            self.pool.has_failed = True
+
+
+class CopiedRequest(Request):
+    """Takes a new connection. Its original may only be slow, so the kept connections stay."""
 
 
 def send(request: Request, timeout_s: float, *, is_repeatable: bool) -> Response:
     """Blocks until the whole response has arrived. Raises `OSError` or `HTTPException` if it does not.
 
     A server may close an idle connection just as a request leaves on it. So a request that cannot be sent again only
-    takes a connection that was opened within the same second, which no server closes yet.
+    takes a connection that was opened within the last second, which no server closes yet.
     """
     first = request
     response = _send_once(request, timeout_s, is_repeatable, first)
@@ -85,32 +94,46 @@ def _redirect(request: Request, location: str) -> Request | None:
     return redirected
 
 
-def _send_once(request: Request, timeout_s: float, is_repeatable: bool, watched: Request) -> Response:
+def _send_once(request: Request, timeout_s: float, is_repeatable: bool, first: Request) -> Response:
     """Each server has its own proxy and certificates, so urllib3 must not follow a redirect with those of this one."""
-    key = (request.type, request.host)
+    pool = None
     try:
-        pool = _find_trusted_pool(*key) if is_repeatable else _find_recent_pool(*key, int(time.monotonic()))
+        if isinstance(first, CopiedRequest):
+            pool = _Pool(request.type, request.host)
+        else:
+            pool = _find_server(request.type, request.host).find_pool(is_repeatable)
+        if isinstance(first, WatchedRequest):
+            first.pool = pool
+
         response = pool.open(request, timeout_s)
-        if isinstance(watched, WatchedRequest) and response.status not in REDIRECTS:
-            watched.is_answered = True
+        if isinstance(first, WatchedRequest) and response.status not in REDIRECTS:
+            first.is_answered = True
         body = response.read()
         pool.heard_at_s = time.time()
         return Response(response.status, body, response.headers)
     except urllib3.exceptions.HTTPError as error:
-        # The other connections have probably broken too, and a retry must not take one of them.
-        forget_connections()
+        # The pool's other connections have probably broken too, and a retry must not take one of them.
+        if pool is not None:
+            pool.has_failed = True
         raise _find_cause(error) from None
 
 
 class _Pool:
-    """The connections to one server."""
+    """Connections to one server. They close when the pool is replaced and the last of its requests has ended."""
 
     def __init__(self, scheme: str, host: str) -> None:
-        self.heard_at_s = time.time()
+        # These times are the wall clock's, because the monotonic clock stands still while a computer sleeps.
+        self.opened_at_s = self.heard_at_s = time.time()
+        self.has_failed = False
         self._manager = _create_manager(scheme, host)
         weakref.finalize(self, self._manager.clear)
         is_proxied = isinstance(self._manager, urllib3.ProxyManager)
         self._direct = None if is_proxied else self._manager.connection_from_url(f"{scheme}://{host}")
+
+    def is_trusted(self, age_s_max: float) -> bool:
+        now_s = time.time()
+        is_heard = 0 <= now_s - self.heard_at_s < SILENT_S_MAX
+        return is_heard and now_s - self.opened_at_s < age_s_max and not self.has_failed
 
     def open(self, request: Request, timeout_s: float) -> urllib3.BaseHTTPResponse:
         """The manager parses the address and looks up its connections each time, so only proxies use it."""
@@ -144,24 +167,24 @@ def _create_manager(scheme: str, host: str) -> urllib3.PoolManager:
     return urllib3.ProxyManager(f"{proxy.scheme}://{proxy.host}", proxy_headers=headers, **options)
 
 
-def _find_trusted_pool(scheme: str, host: str) -> _Pool:
-    pool = _find_kept_pool(scheme, host)
-    now_s = time.time()
-    if 0 <= now_s - pool.heard_at_s < SILENT_S_MAX and now_s - _kept_since_s < KEPT_S_MAX:
+class _Server:
+    """Has one pool for the requests that are safe to repeat, and one for the others."""
+
+    def __init__(self, scheme: str, host: str) -> None:
+        self._scheme = scheme
+        self._host = host
+        self._pools: dict[bool, _Pool] = {}
+
+    def find_pool(self, is_repeatable: bool) -> _Pool:
+        pool = self._pools.get(is_repeatable)
+        if pool is None or not pool.is_trusted(KEPT_S_MAX if is_repeatable else RECENT_S_MAX):
+            pool = self._pools[is_repeatable] = _Pool(self._scheme, self._host)
         return pool
 
-    forget_connections()
-    return _find_kept_pool(scheme, host)
 
-
-@lru_cache(POOLS_MAX)
-def _find_kept_pool(scheme: str, host: str) -> _Pool:
-    return _Pool(scheme, host)
-
-
-@lru_cache(1)
-def _find_recent_pool(scheme: str, host: str, _second: int) -> _Pool:
-    return _Pool(scheme, host)
+@lru_cache(SERVERS_MAX)
+def _find_server(scheme: str, host: str) -> _Server:
+    return _Server(scheme, host)
 
 
 @lru_cache(1)
@@ -174,14 +197,6 @@ def _load_certificates(_versions: tuple[tuple[str, int], ...]) -> ssl.SSLContext
     return context
 
 
-def forget_connections() -> None:
-    """Requests in flight go on. A pool's connections close when the last of its requests has ended."""
-    global _kept_since_s
-    _find_kept_pool.cache_clear()
-    _find_recent_pool.cache_clear()
-    _kept_since_s = time.time()
-
-
 def _find_cause(error: Exception) -> Exception:
     """Finds the standard library's error behind one of urllib3, whose `__cause__` may lead nowhere."""
     cause: BaseException | None = error
@@ -192,4 +207,4 @@ def _find_cause(error: Exception) -> Exception:
 
 # Two processes that share a connection would read each other's responses. Windows cannot fork.
 if hasattr(os, "register_at_fork"):
-    os.register_at_fork(after_in_child=forget_connections)
+    os.register_at_fork(after_in_child=_find_server.cache_clear)

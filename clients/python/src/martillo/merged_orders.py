@@ -53,6 +53,17 @@ def list_entries(path: str, body: Body) -> list[Body]:
     return entries if all(map(_is_complete, entries)) else []
 
 
+def add_request_keys(entries: list[Body], key: str) -> list[Body]:
+    """Gives each cancel-all the key by which the exchange recognises its repeats, whichever batch carries them.
+
+    It is the key that a server derives from the Idempotency-Key of a request that goes alone.
+    """
+    return [
+        {"requestKey": f"{key}/{at}", **entry} if entry.get("type") == "cancel_orders" else entry
+        for at, entry in enumerate(entries)
+    ]
+
+
 def count_mergeable(waiting: Iterable[list[Body]], entries_max: int) -> int:
     """Returns how many of the oldest requests leave together, which is at least one."""
     count = entry_count = size = highest = 0

@@ -17,6 +17,7 @@ from .bids import ClientError
 from .merged_orders import (
     ENTRIES_MAX,
     Body,
+    add_request_keys,
     build_body,
     count_mergeable,
     find_trading_session,
@@ -119,7 +120,7 @@ class OrderQueues:
     async def add(self, path: str, body: Body, headers: dict[str, str], *, may_merge: bool) -> Any:
         """Returns the request's own response. Cancelling the caller does not stop a request that is in flight."""
         loop = asyncio.get_running_loop()
-        entries = list_entries(path, body) if may_merge else []
+        entries = add_request_keys(list_entries(path, body), headers["Idempotency-Key"]) if may_merge else []
         call = _Call(path, body, headers, entries, loop.create_future(), monotonic_ms() + 2_000 * self._timeout_s)
         key = (loop, *find_trading_session(body))
         queue = self._queues.setdefault(key, _Queue())
