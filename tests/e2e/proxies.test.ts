@@ -80,15 +80,20 @@ const proxies: readonly Proxy[] = [
     name: 'nginx',
     isHere: hasTool('nginx', nginx, ['-v']),
     command({ folder, port, housePort }) {
+      const temporaryPaths = ['client_body', 'proxy', 'fastcgi', 'scgi', 'uwsgi'].map(
+        (kind) => `${kind}_temp_path ${folder}/${kind};\n`,
+      )
       const text = fitted(configurationOf('nginx'), [
         ['listen 443 ssl', `listen 127.0.0.1:${port} ssl`],
         ['127.0.0.1:8080', `127.0.0.1:${housePort}`],
         [certificate, join(folder, 'cert.pem')],
         ['/etc/ssl/sales.example.com.key', join(folder, 'key.pem')],
-        ['http {\n', `http {\naccess_log off;\nclient_body_temp_path ${folder}/body;\n`],
+        ['http {\n', `http {\naccess_log off;\n${temporaryPaths.join('')}`],
       ])
       writeFileSync(join(folder, 'nginx.conf'), text)
-      const globals = `daemon off; pid ${folder}/nginx.pid;`
+      // Under root, nginx changes to the user of its build, whom this machine may not have.
+      const user = process.getuid?.() === 0 ? 'user root;' : ''
+      const globals = `daemon off; pid ${folder}/nginx.pid; ${user}`
       return [nginx, '-p', folder, '-e', 'stderr', '-c', join(folder, 'nginx.conf'), '-g', globals]
     },
   },
@@ -358,11 +363,16 @@ for (const proxy of proxies) {
       })
     }
 
-    it("CLIENT82 every client's bid and cancel-all outlast its dead connections", async () => {
+    // The rows share one test, because they share a proxy.
+    for (const { name } of clientTable.filter(({ isHere }) => !isHere))
+      test.skip(`CLIENT82 ${name} outlasts its dead connections`)
+
+    it("CLIENT82 every client's bid and cancel-all outlast its dead connections", async ({ annotate }) => {
       const { folder, house, url } = await behind((place) => proxy.command(place), 'auto')
       setDefaultCACertificates([authority.cert])
       const rows = clientTable.filter(({ isHere }) => isHere)
       await Promise.all(rows.map((row) => checkDeadConnections(row, house, url, join(folder, 'ca.pem'))))
+      await annotate(`passed: ${rows.map(({ name }) => name).join(', ')}`)
     })
 
     it('PROXY6 it closes idle connections before the server would', async () => {
