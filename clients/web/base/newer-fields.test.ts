@@ -19,6 +19,10 @@ const harmless: Record<string, readonly string[]> = {
     'POST /auctions/{id}/close unlessReconnecting',
     'POST /sales/{id}/results/import unlessReconnecting',
   ],
+  'The previous release cancels the same orders without it': [
+    'POST /orders/batch requests.requestKey',
+    'POST /orders/cancel-all requestKey',
+  ],
 }
 
 afterEach(() => {
