@@ -12,7 +12,7 @@ test('PURCHASE6: the sales of release 0.3.0 become purchases, also those of a re
   const { ann, kept, removed, tender } = facts
   let house = await houseForTest({ dataDir, env })
   const listPurchases = async (path: string, token?: string) =>
-    (await askHouse(house, path, undefined, token)).purchases
+    (await askHouse(house, path, undefined, token))['purchases']
 
   expect(kept.purchases).toMatchObject([{ total: 1_550 }, { total: 1_507 }])
   expect(await listPurchases(`/sales/${kept.id}/purchases`)).toMatchObject(kept.purchases)
