@@ -300,9 +300,14 @@ describe('CLIENT50 HTTP requests', () => {
     const outcome = http.send('POST', '/bids')
     void http.send('POST', '/bids')
     talk(2_000)
-    expect(calls.slice(2)).toMatchObject([
-      { url: `${second}/bids`, request: { headers: { 'idempotency-key': 'r1', 'idempotency-age': '2000' } } },
-    ])
+    await expect
+      .poll(() => calls.slice(2))
+      .toMatchObject([
+        {
+          url: `${second}/bids`,
+          request: { headers: { 'idempotency-key': 'r1', 'idempotency-age': '2000' } },
+        },
+      ])
     calls[2]?.answer(503)
     calls[0]?.answer(201)
     expect(await outcome).toEqual({ from: `${first}/bids` })
