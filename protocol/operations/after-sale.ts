@@ -189,7 +189,8 @@ export const afterSaleOperations = {
   listOffers: {
     method: 'GET',
     path: '/after-sale/offers',
-    summary: "The caller's second-chance offers, the latest first",
+    summary:
+      'Needs `--after-sale`: the second-chance offers that its services made to the caller. `listBuyerOffers` lists those of `makeOffer`',
     allow: ['bidder'],
     resource: 'none',
     permission: 'bids.place',
@@ -204,7 +205,8 @@ export const afterSaleOperations = {
   answerOffer: {
     method: 'POST',
     path: '/after-sale/offers/:id/answer',
-    summary: 'Accepts or declines an open offer. Any other offer is returned unchanged, so check `status`',
+    summary:
+      'Needs `--after-sale`: accepts or declines an open offer of its services, and returns any other unchanged. `answerPurchaseOffer` answers those of `makeOffer`',
     allow: ['bidder'],
     resource: 'none',
     permission: 'bids.place',

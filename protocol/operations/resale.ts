@@ -129,7 +129,7 @@ export const resaleOperations = {
   makeOffer: {
     method: 'POST',
     path: '/auctions/:id/offers',
-    summary: 'Offers an unsold or unpaid lot to one bidder',
+    summary: 'Offers an unsold or unpaid lot to one bidder, who answers with `answerPurchaseOffer`',
     allow: staff,
     resource: 'book',
     permission: 'purchases.correct',
@@ -215,7 +215,7 @@ export const resaleOperations = {
   answerPurchaseOffer: {
     method: 'POST',
     path: '/offers/:id/answer',
-    summary: 'Accepts or declines an offer',
+    summary: 'Accepts or declines an offer of `makeOffer` or `sellSecond`',
     allow: ['bidder'],
     resource: 'book',
     permission: 'bids.place',

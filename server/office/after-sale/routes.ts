@@ -23,6 +23,12 @@ export type { OrderDesk }
 /** Reads the simulated orders that the data folder keeps from an earlier start. */
 export type ReadStoredSimulations = () => Promise<readonly SimulatedOrder[]>
 
+const defaultOffers =
+  'For an offer of makeOffer, use listBuyerOffers (GET /buyers/:id/offers) and answerPurchaseOffer (POST /offers/:id/answer)'
+
+const refuseOffersWithoutDesk = (desk: FindOrderDesk): HttpAnswer | undefined =>
+  desk === undefined ? noOrderAnswer(`this operation needs \`--after-sale\`. ${defaultOffers}`) : undefined
+
 export function afterSaleHandlers(
   desk: FindOrderDesk,
   readStored: ReadStoredSimulations = async () => [],
@@ -63,6 +69,7 @@ export function afterSaleHandlers(
         okOr('reporting is not enabled: see docs/guides/after-sale.md', await found.totals(query)),
       ),
     listOffers: (call) =>
+      refuseOffersWithoutDesk(desk) ??
       asked(async (found) => {
         const lists = await Promise.all(
           listOwnIds(identityOf(call)).map((bidder) => found.offers({ ...call.query, bidder })),
@@ -71,13 +78,18 @@ export function afterSaleHandlers(
         return jsonAnswer(200, { offers: offers.slice(0, call.query.limit) })
       }),
     answerOffer: (call, { accept }) =>
-      byId(call.params['id'], 'you have no such offer', async (found, id) => {
-        for (const bidder of listOwnIds(identityOf(call))) {
-          const offer = await found.answerOffer({ id, accept, bidder })
-          if (offer !== undefined) return offer
-        }
-        return undefined
-      }),
+      refuseOffersWithoutDesk(desk) ??
+      byId(
+        call.params['id'],
+        `you have no such offer of the after-sale services. ${defaultOffers}`,
+        async (found, id) => {
+          for (const bidder of listOwnIds(identityOf(call))) {
+            const offer = await found.answerOffer({ id, accept, bidder })
+            if (offer !== undefined) return offer
+          }
+          return undefined
+        },
+      ),
   }
 }
 
