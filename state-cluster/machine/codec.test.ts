@@ -354,6 +354,7 @@ describe('entries', () => {
       watch_lot: 41,
       finish_erasure: 42,
       note_push: 43,
+      request_mail: 45,
       queue_mail: 46,
       note_mail: 47,
       enlist_server: 48,

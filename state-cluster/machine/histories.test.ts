@@ -15,6 +15,7 @@ import { noCharges } from '../../protocol/sales/charges.ts'
 import { decodeEntry, type EntryTuple, encodeEntry, type MachineEntry } from './commands.ts'
 import type { Command } from './core/domain.ts'
 import { decodeEvent, encodeEvent } from './core/events.ts'
+import { featureNumbers } from './core/feature-numbers.ts'
 import { hashPlain, hexOf } from './core/plain.ts'
 import { bySchedule } from './engine/auctions/commands.ts'
 import { refusalOf, refusalOfNewer } from './proposal-rules.ts'
@@ -54,7 +55,7 @@ import { PeopleStream } from './testing/people.ts'
 import { recordResale } from './testing/resale.ts'
 import { Room, saleId as roomSaleId, saleId, standard } from './testing/room.ts'
 import { Sale } from './testing/sale.ts'
-import { recordSiteUsers } from './testing/site-users.ts'
+import { recordSiteBackends, recordSiteUsers } from './testing/site-users.ts'
 import { Stream } from './testing/streams.ts'
 import { TestGroup } from './testing/test-group.ts'
 import {
@@ -853,6 +854,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-staff-jobs': playStaffJobs,
   'v1-erased-recipients': () => withFeatures(54, () => playErasedRecipients().entries),
   'v1-site-users': () => withFeatures(35, recordSiteUsers),
+  'v1-site-backends': () => withFeatures(featureNumbers.site_backends, recordSiteBackends),
 }
 
 if (process.env['MARTILLO_REWRITE'] === '1')

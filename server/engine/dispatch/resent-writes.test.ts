@@ -15,6 +15,9 @@ const senders: readonly Caller[] = ['operator', 'buyer', 'anonymous']
 /** The first response held the only copy of a secret or a file. So the resend makes another, which the audit log records. */
 const reissuing = /^(create\w+SignInLink|createDeviceLink|inviteStaff|issueToken|downloadBackup)\b/
 
+/** Clients do not resend these, because release 0.13.0 would mail them again. */
+const mailing = /\/(invitation|send)$/
+
 function countChanges(): readonly number[] {
   const { eventsMade, outboxEntriesMade, requestsMade } = server.cluster.state.group
   return [eventsMade, outboxEntriesMade, requestsMade]
@@ -24,7 +27,8 @@ test('CLIENT14 a write that is sent again under its key succeeds again, and chan
   let checked = 0
   for (const { build, label, operation } of rows) {
     const { method } = operation
-    if (method === 'GET' || unkeyedWrites.test(operation.path) || reissuing.test(label)) continue
+    const isUnkeyed = unkeyedWrites.test(operation.path) && !mailing.test(operation.path)
+    if (method === 'GET' || isUnkeyed || reissuing.test(label)) continue
     const { body, path } = await build(new Scene(server))
     for (const caller of senders) {
       const key = randomUUID()

@@ -30,6 +30,7 @@ import type { Texts } from '../texts/texts.ts'
 import type { MailLinks } from './mail-links.ts'
 import { listPersonMessages } from './person-messages.ts'
 import { readMailProgress } from './progress.ts'
+import { requestMail } from './request-mail.ts'
 import type { RetryAllMail } from './retry-all.ts'
 import { markOperatorsMail } from './seller-notices.ts'
 
@@ -189,8 +190,7 @@ async function invite(
   const noMail = explainNoMail(context, person)
   if (noMail !== undefined && !byText) return noConsent ?? refuse(noMail)
 
-  const reply = await propose(cluster, firstGroup(cluster), {
-    type: 'queue_mail',
+  const reply = await requestMail(call, {
     kind: 'INVITATION',
     serverId: config.serverId as ServerId,
     buyerId,

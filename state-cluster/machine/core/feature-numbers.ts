@@ -138,4 +138,6 @@ export const featureNumbers = {
   fair_samples: 63,
   /** A cancel-all with a request key takes effect once, and each repeat gets its first count. */
   keyed_cancels: 64,
+  /** A site's backend has a role, a failing event of its webhook delays only its own sale, ended offers are reported, and requested mail is sent once. */
+  site_backends: 65,
 } as const satisfies Readonly<Record<string, number>>

@@ -25,7 +25,13 @@ export class PeopleStream {
     const codeHash = `hash-${random.below(2)}`
     const attemptId = `attempt-${this.made++}`
     const roll = random.below(22)
-    if (roll === 20) return { type: 'queue_mail', serverId: 's1' as ServerId, kind: 'INVITATION', buyerId }
+    if (roll === 20) {
+      const mail = { serverId: 's1' as ServerId, kind: 'INVITATION', buyerId } as const
+      const request = { subject: seller, requestId: `mail-${this.made % 6}` as RequestId }
+      return this.made % 2 === 0
+        ? { type: 'queue_mail', ...mail }
+        : { type: 'request_mail', ...request, ...mail }
+    }
     if (roll === 21) return { type: 'note_mail', buyerId }
     if (roll < 4) return this.registration(buyerId)
     if (roll < 7)

@@ -1,4 +1,5 @@
 /** Lot events for a site's webhook, for the recorded histories. */
+import type { ServerId, SubjectId } from '../../../protocol/ids.ts'
 import type { EntryTuple } from '../commands.ts'
 import { InvoiceRoom } from './invoices.ts'
 import { lot } from './room.ts'
@@ -27,6 +28,40 @@ export function recordSiteUsers(): EntryTuple[] {
 
   room.ask({ type: 'record_lot_events', kinds: [] })
   for (const number of ['4', '5', '6']) room.sell(number, 'ann')
+  room.check()
+  return room.entries
+}
+
+/** A webhook with a stuck sale, offers that are declined, withdrawn and left to expire, and mail that is requested twice. */
+export function recordSiteBackends(): EntryTuple[] {
+  const room = new InvoiceRoom()
+  const kinds = ['offer_declined', 'offer_expired'] as const
+  const stuck = { eventId: '0-1-1', kind: 'sold', failures: 1, lastError: 'status 400', retryAtMs: 1 }
+  const lateSales = [{ saleId: 'other', group: 0, position: 0, atMs: 1, stuck }]
+  const backlog = { lateSales, newFailures: 1, probeAtMs: 1 }
+  const progress = { version: 1, positions: [1], notBeforeMs: 0, failures: 1 }
+  room.ask({
+    type: 'save_site_webhook',
+    webhook: { id: 'site', url: 'https://site.invalid/', ...progress, kinds, backlog },
+  })
+  room.ask({ type: 'record_lot_events', kinds })
+
+  room.enter('ann', 'bob', 'eve')
+  room.lot('1', { openingBid: 1_000 })
+  room.manage('close_auction', 'sam', lot('1'))
+  const [declined, withdrawn] = ['ann', 'bob', 'eve'].map((bidderId) => {
+    const reply = room.onBook('offer_lot', { auctionId: lot('1'), bidderId, price: 900, expiresInMs: 5_000 })
+    if (!reply.ok || reply.type !== 'offer') throw new Error('the offer was refused')
+    return reply.offerId
+  })
+  room.onBook('answer_offer', { offerId: declined, accept: false }, 'ann')
+  room.onBook('withdraw_offer', { offerId: withdrawn })
+  for (let second = 0; second < 7; second++) room.pass(1_000).conduct()
+
+  room.buyer('ann')
+  const mail = { ...room.by('sam'), serverId: 's1' as ServerId, buyerId: 'ann' as SubjectId }
+  for (let attempt = 0; attempt < 2; attempt++)
+    room.ask({ type: 'request_mail', ...mail, kind: 'INVITATION' })
   room.check()
   return room.entries
 }

@@ -38,6 +38,7 @@ const unsimulated = [
   'watch_lot',
   'finish_erasure',
   'queue_mail',
+  'request_mail',
   'note_mail',
   'prove_address',
   'claim_record',

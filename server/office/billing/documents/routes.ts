@@ -16,17 +16,17 @@ import type { InvoiceLineBody } from '../../../../protocol/office/billing/invoic
 import { type PayerInvoice, toPayerView } from '../../../../protocol/office/billing/payer-view.ts'
 import { findMailObstacle } from '../../../../protocol/office/mail-kinds.ts'
 import { type BillingBookView, bookIdOfRecord, reads } from '../../../../state-cluster/index.ts'
-import { firstGroup } from '../../../engine/access/revoked.ts'
 import { readDefaultCurrency } from '../../../engine/auctions/default-currency.ts'
 import { subjectOf } from '../../../engine/auth/caller.ts'
 import { findHomeId } from '../../../engine/auth/link-scope.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
-import { identityOf, propose } from '../../../engine/http/call-parts.ts'
+import { identityOf } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers, Resources } from '../../../engine/http/route.ts'
 import type { HttpAnswer } from '../../../engine/transport/socket.ts'
 import type { DebtSources } from '../../directory/debts.ts'
 import type { MailLinks } from '../../mail/mail-links.ts'
+import { requestMail } from '../../mail/request-mail.ts'
 import { mailNotSetUp } from '../../mail/routes.ts'
 import { hasChosenSeller, markOperatorsMail, readSeller } from '../../mail/seller-notices.ts'
 import type { PictureStores } from '../../pictures/open-store.ts'
@@ -293,8 +293,7 @@ async function queueMail(
   )
   if (refusal !== undefined) return rejectionAnswer(refusal)
   const serverId = config.serverId as ServerId
-  const reply = await propose(cluster, firstGroup(cluster), {
-    type: 'queue_mail',
+  const reply = await requestMail(call, {
     kind,
     serverId,
     buyerId,

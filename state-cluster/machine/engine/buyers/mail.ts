@@ -1,15 +1,17 @@
 /**
  * queue_mail: puts an invitation, a closing reminder, an invoice, an offer or a statement in the outbox.
+ * request_mail: the same for a caller's request, whose retry queues nothing more.
  * note_mail: records what a message told a buyer.
  *
- * Replies: done; queue_mail also terms_invalid (unknown buyer). Events: none. Neither command holds an address.
+ * Replies: done; the first two also terms_invalid (unknown buyer). Events: none. No command holds an address.
  * Source: docs/internals/spec.md OUTBOX9, OUTBOX10.
  */
-import { added, id, mark, optional, word } from '../../../../lib/wire/codec.ts'
+import { added, id, mark, optional, type RecordOf, word } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
-import { declareCommand } from '../../core/command.ts'
-import type { ApplyContext, OutboxKind } from '../../core/domain.ts'
+import { declareCommand, runOnce } from '../../core/command.ts'
+import type { ApplyContext, OutboxKind, Reply } from '../../core/domain.ts'
 import { refuse } from '../../core/refuse.ts'
+import { requested, resent } from '../../core/requested.ts'
 import { mailHistoryFields } from './mail-history.ts'
 
 declare module '../../core/domain.ts' {
@@ -51,7 +53,7 @@ export function queueMailEntry(
   })
 }
 
-const queueMailCommand = declareCommand('queue_mail', 46, {
+const mailShape = {
   /** The server that publishes the outbox entry, if it is live. */
   serverId: id<ServerId>(),
   kind: word({ INVITATION: 1, CLOSING_SOON: 2, INVOICE: 3, OFFER: 4, STATEMENT: 5 }),
@@ -59,17 +61,27 @@ const queueMailCommand = declareCommand('queue_mail', 46, {
   /** The sale of an invitation or a statement, the lot that closes, the invoice or the offer. It may be in another group. */
   about: optional(id()),
   isByOperator: added(mark),
-}).as({
-  mayRepeat: true,
-  run(context, { about, buyerId, isByOperator, kind, serverId }) {
-    const { buyers, group } = context.state
-    const buyer = buyers.getPresent(buyerId)
-    if (buyer === undefined) return refuse('terms_invalid')
-    if (kind === 'INVITATION' && group.has('one_account'))
-      buyers.noteInvitation(buyer, { atMs: context.atMs, ...(about && { saleId: about as SaleId }) })
-    queueMailEntry(context, { kind, recipient: buyerId, about, through: serverId, isByOperator })
-    return { ok: true, type: 'done' }
-  },
+}
+
+function queueMail(
+  context: ApplyContext,
+  { about, buyerId, isByOperator, kind, serverId }: RecordOf<typeof mailShape>,
+): Reply {
+  const { buyers, group } = context.state
+  const buyer = buyers.getPresent(buyerId)
+  if (buyer === undefined) return refuse('terms_invalid')
+  if (kind === 'INVITATION' && group.has('one_account'))
+    buyers.noteInvitation(buyer, { atMs: context.atMs, ...(about && { saleId: about as SaleId }) })
+  queueMailEntry(context, { kind, recipient: buyerId, about, through: serverId, isByOperator })
+  return { ok: true, type: 'done' }
+}
+
+const queueMailCommand = declareCommand('queue_mail', 46, mailShape).as({ mayRepeat: true, run: queueMail })
+
+const requestMailCommand = declareCommand('request_mail', 45, { ...requested, ...mailShape, ...resent }).as({
+  feature: 'site_backends',
+  request: runOnce(({ about, buyerId, kind }) => [kind, buyerId, about ?? null]),
+  run: queueMail,
 })
 
 /** Replaces the parts of the history that are present. */
@@ -104,4 +116,4 @@ export const mailOutboxKinds = {
   ACCOUNT_WARNING: { code: 39, isReplaceable: false, isDroppable: false },
 }
 
-export const mailCommands = [queueMailCommand, noteMailCommand] as const
+export const mailCommands = [queueMailCommand, requestMailCommand, noteMailCommand] as const

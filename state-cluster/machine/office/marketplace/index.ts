@@ -23,16 +23,49 @@ import { type ByType, declareCommand } from '../../core/command.ts'
 import type { Domain } from '../../core/domain.ts'
 import { keys, type TouchedKeys } from '../../core/keys.ts'
 import { refuse } from '../../core/refuse.ts'
-import { lotKind, lotReported, reportLots } from './lot-feed.ts'
+import { isOfferKind, lotKind, lotReported, reportLots } from './lot-feed.ts'
+import { type OfferExpiry, offerExpiry } from './offer-feed.ts'
 
 const webhooksKind = 143
+
+/** A sale that has its own place in the stream, because one of its events failed. */
+const lateSale = record('late sale', {
+  saleId: text(),
+  /** The index of its group in `positions`. */
+  group: count,
+  /** The sale's events up to this position are delivered or skipped. */
+  position: count,
+  /** The time of its oldest waiting event, or an earlier one. */
+  atMs: count,
+  /** The sale's next event, while that fails. Absent once the sale is catching up. */
+  stuck: optional(
+    record('stuck event', {
+      eventId: text(),
+      kind: text(),
+      failures: count,
+      lastError: text(),
+      retryAtMs: count,
+    }),
+  ),
+})
+
+/** What a webhook still owes. Absent while it owes nothing. */
+const backlog = record('webhook backlog', {
+  lateSales: list(lateSale),
+  /** The time of the oldest event that waits in any other sale. */
+  waitingAtMs: optional(count),
+  /** Failures in a row of events that were not stuck before. */
+  newFailures: count,
+  /** While the receiver takes nothing, no stuck event is retried before this time. */
+  probeAtMs: count,
+})
 
 export const siteWebhook = record('site webhook', {
   id: id(),
   url: text(),
   /** Rises by one with each change. */
   version: count,
-  /** For each group, the position of the last event that was delivered. */
+  /** For each group, the position up to which events are delivered, apart from those of late sales. */
   positions: list(count),
   /** No server starts a delivery before this time: one is in flight, or the last one failed. */
   notBeforeMs: count,
@@ -41,15 +74,24 @@ export const siteWebhook = record('site webhook', {
   lastError: optional(text()),
   /** The kinds of events that it gets. Absent: all events of money. */
   kinds: added(list(text())),
+  /** Needs the feature `site_backends`. */
+  backlog: added(backlog),
 })
 type SiteWebhook = ValueOf<typeof siteWebhook>
 
-const row = record('site webhooks', { all: list(siteWebhook), lotKinds: added(list(lotKind)) })
+const row = record('site webhooks', {
+  all: list(siteWebhook),
+  lotKinds: added(list(lotKind)),
+  expiries: added(list(offerExpiry)),
+})
 
 class SiteWebhooks extends Stored {
   all: readonly SiteWebhook[] = []
   /** The kinds of lot events that this group records. Absent: none. */
   lotKinds: readonly ValueOf<typeof lotKind>[] | undefined = undefined
+
+  /** The offers whose expiry this group will report, soonest first. Absent: none. */
+  expiries: readonly OfferExpiry[] | undefined = undefined
 
   reportKeys(touched: TouchedKeys): void {
     touched.add(keys.webhooks)
@@ -64,8 +106,8 @@ class SiteWebhooks extends Stored {
   }
 
   rowValue(): readonly Plain[] {
-    const { all, lotKinds } = this
-    return row.encode({ all, ...(lotKinds && { lotKinds }) })
+    const { all, expiries, lotKinds } = this
+    return row.encode({ all, ...(lotKinds && { lotKinds }), ...(expiries && { expiries }) })
   }
 }
 
@@ -81,6 +123,8 @@ const saveSiteWebhookCommand = declareCommand('save_site_webhook', 560, {
   isRemoved: optional(mark),
 }).as({
   mayRepeat: true,
+  feature: ({ webhook }) =>
+    webhook.backlog || webhook.kinds?.some(isOfferKind) ? 'site_backends' : undefined,
   run({ state: { changes, siteWebhooks } }, { isRemoved, webhook }) {
     const { all } = siteWebhooks
     const known = all.find((one) => one.id === webhook.id)
@@ -96,7 +140,9 @@ const saveSiteWebhookCommand = declareCommand('save_site_webhook', 560, {
 
 const recordLotEventsCommand = declareCommand('record_lot_events', 561, { kinds: list(lotKind) }).as({
   mayRepeat: true,
+  feature: ({ kinds }) => (kinds.some(isOfferKind) ? 'site_backends' : undefined),
   run({ state: { changes, siteWebhooks } }, { kinds }) {
+    if (!kinds.includes('offer_expired')) siteWebhooks.expiries = undefined
     siteWebhooks.lotKinds = kinds.length === 0 ? undefined : kinds
     changes.touch(siteWebhooks)
     return { ok: true, type: 'done' }
@@ -115,9 +161,10 @@ export const marketplace: Domain = {
   rows: ({ siteWebhooks }) => (siteWebhooks.flags === 0 ? [] : [siteWebhooks]),
   loader: ({ changes, siteWebhooks }) => ({
     load({ value }) {
-      const { all, lotKinds } = row.decode(value)
+      const { all, expiries, lotKinds } = row.decode(value)
       siteWebhooks.all = all
       siteWebhooks.lotKinds = lotKinds
+      siteWebhooks.expiries = expiries
       changes.load(siteWebhooks)
       return true
     },
