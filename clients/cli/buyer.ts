@@ -139,12 +139,13 @@ async function revokeTokens(target: Target, options: RevokeOptions, io: Io): Pro
     const trial = await http.revokeTokens({ subject: typed, dryRun: true })
     return { id: trial.subject, matched: trial.matched }
   }
-  if (subject !== undefined && !options.asId) await chooseSubject(io, subject, () => tryOut(subject))
+  const isExact = subject === undefined || options.asId
+  const id = isExact ? subject : await chooseSubject(io, subject, () => tryOut(subject))
 
-  // The typed text is sent, because the server then also ends a token whose subject is that text.
   const revoked = await http.revokeTokens({
     ...(options.asId && { asId: true }),
-    ...(subject !== undefined && { subject }),
+    ...(id !== undefined && { subject: id }),
+    ...(subject !== undefined && id !== subject && { matchedBy: subject }),
     ...(outside !== undefined && { outsideSubject: outside }),
   })
   if (subject !== undefined && revoked.matched === undefined) await warnOfNamesakes(io, http, subject)

@@ -142,7 +142,17 @@ export const httpBodies = {
       ),
   }),
   /** POST /marketplace/webhooks */
-  addSiteWebhook: z.object({ url: endpoint, kinds: siteEventKinds.exactOptional() }),
+  addSiteWebhook: z.object({
+    url: endpoint,
+    kinds: siteEventKinds.exactOptional(),
+    skip: z
+      .string({ error: 'must be the id of an event' })
+      .max(128, { error: 'must be the id of an event' })
+      .exactOptional()
+      .describe(
+        'The `eventId` of a stuck event of this webhook. It is never delivered, and its sale goes on',
+      ),
+  }),
   /** POST /buyers/ID/endpoints/ID */
   setEndpoint: z.object({
     url: endpoint,
@@ -388,6 +398,11 @@ export const httpBodies = {
       issuedUntil: integer(0, limits.timestampMsMax, 'milliseconds').exactOptional(),
       reason,
       asId,
+      matchedBy: namedSubject
+        .exactOptional()
+        .describe(
+          'The address, number or name by which a dry run found `subject`. A token with that text as its id ends too, and the text stays out of the audit log',
+        ),
       dryRun: matchOnly,
     })
     .describe(

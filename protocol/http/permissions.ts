@@ -64,12 +64,18 @@ export const rolePermissions = {
   'people.sign-in': staff,
   /** Act on anybody's record, as that person could. */
   'people.manage': operator,
+  'people.block': operator,
+  'people.erase': operator,
   /** For a seller, these reach only the consignors whom they manage (server/office/directory/consignor-register.ts). */
   'consignors.read': staff,
   'consignors.edit': staff,
   'orders.manage': operator,
   'markets.manage': operator,
   'staff.manage': operator,
+  /** Issue and revoke tokens. Without `staff.manage`, only those of a site's users (server/engine/access/backend-rules.ts). */
+  'tokens.manage': operator,
+  /** Set the platform fee, enter sellers, and manage the site's webhooks. */
+  'marketplace.manage': operator,
   'deployment.read': operator,
   'deployment.manage': operator,
   'backups.download': operator,
@@ -94,6 +100,28 @@ export const bookkeeperPermissions: readonly Permission[] = [
   'results.export',
   'audit.read',
   'consignors.read',
+]
+
+/**
+ * All that the role `backend` holds, in every sale. The list is what the quick start, the marketplace guide and the example shop need.
+ * Add a permission only if it reveals no key, and gives nobody a job, a role or the trust of staff.
+ */
+export const backendPermissions: readonly Permission[] = [
+  'tokens.manage',
+  'people.block',
+  'people.erase',
+  'marketplace.manage',
+  'sales.create',
+  'pictures.upload',
+  'lots.edit',
+  'lots.manage',
+  'money.read',
+  'purchases.correct',
+  'invoices.adjust',
+  'payments.record',
+  'refunds.record',
+  'statements.read',
+  'payouts.record',
 ]
 
 /**

@@ -5,7 +5,7 @@ import { webhooksToCheck } from '../http/webhooks-to-check.ts'
 import { nameLengthMax } from '../limits.ts'
 import { email } from '../values/contact-fields.ts'
 import { count, instantMs, line, list, saleId, subjectId } from '../values/fields.ts'
-import { matchOnly } from '../values/named-person.ts'
+import { asId, matchOnly } from '../values/named-person.ts'
 import { jobs } from './sale-staff.ts'
 
 const codeError = 'must be the digits from the e-mail or text'
@@ -36,7 +36,7 @@ export const signInBodies = {
         "The only sale in which a clerk's link works. Default: the person's newest sale. An operator's link works everywhere, unless the person is checked in to this sale",
       ),
   }),
-  setSaleStaff: z.object({ jobs, dryRun: matchOnly }),
+  setSaleStaff: z.object({ jobs, asId, dryRun: matchOnly }),
   inviteStaff: z.object({
     name: line(nameLengthMax),
     email: email.exactOptional(),

@@ -9,7 +9,12 @@
 import type { z } from 'zod'
 import { type HttpBodyName, httpBodies } from '../http/http-bodies.ts'
 import type { HttpQueryName } from '../http/http-queries.ts'
-import { bookkeeperPermissions, type Permission, salePermissions } from '../http/permissions.ts'
+import {
+  backendPermissions,
+  bookkeeperPermissions,
+  type Permission,
+  salePermissions,
+} from '../http/permissions.ts'
 import type { ProblemCode } from '../http/problems.ts'
 import type { Role } from '../socket/server-frames.ts'
 import type { Audit, LinkScope } from './effects.ts'
@@ -61,8 +66,8 @@ export interface PersonTarget {
    */
   readonly ifUnmatched: 'refuse' | 'ignore' | 'proceed'
   /**
-   * The act also accepts an e-mail address, a phone number or a full name. Never set it for an act that erases or discloses
-   * data, because the id of a site's user without a record can be somebody else's address.
+   * The act's `dryRun` also finds a person by an e-mail address, a phone number or a full name. The act itself refuses such a
+   * text without `asId`, because the id of a site's user without a record can be somebody else's address.
    */
   readonly searches?: true
 }
@@ -146,11 +151,13 @@ interface Definition {
   readonly isDeprecated?: true
 }
 
-/** The roles of which a request needs one: those of `allow`, and the bookkeeper for reads of money. */
+/** The roles of which a request needs one: those of `allow`, the bookkeeper for reads of money, and a backend for its permissions. */
 export function listRoles({ allow, method, permission }: Operation): readonly Role[] | undefined {
-  return allow && method === 'GET' && bookkeeperPermissions.includes(permission)
-    ? [...allow, 'bookkeeper']
-    : allow
+  if (allow === undefined) return undefined
+  const roles = [...allow]
+  if (method === 'GET' && bookkeeperPermissions.includes(permission)) roles.push('bookkeeper')
+  if (allow.includes('operator') && backendPermissions.includes(permission)) roles.push('backend')
+  return roles
 }
 
 /** The rejections that any request with a command for the state machine can get. */

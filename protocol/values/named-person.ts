@@ -19,9 +19,11 @@ export const matchedPerson = person
 export const matchOnly = z
   .boolean({ error: 'must be true or false' })
   .exactOptional()
-  .describe('Only reports whom the request matches')
+  .describe('Only reports whom the request matches. It also finds a person by their address, number or name')
 
 export const asId = z
   .boolean({ error: 'must be true or false' })
   .exactOptional()
-  .describe('Takes the text as an id, even if it is also the address, number or name of other people')
+  .describe(
+    'Takes the text as an id, even if it is also the address, number or name of other people. Without it, such a request is refused',
+  )

@@ -22,24 +22,33 @@ export async function readHouseIds(cluster: Pick<Cluster, 'groups' | 'read'>): P
   return [operatorId, demoSellerId as SubjectId, ...stored]
 }
 
+const isReserved = (subject: SubjectId): boolean =>
+  subject === operatorId || subject === demoSellerId || subject === platformId || isUnnamedId(subject)
+
+/** The caller's own id counts, even if their token is older than the stored ids. Rejects with `ClusterError`. */
+export async function isHouseId({ cluster, identity }: Call, subject: SubjectId): Promise<boolean> {
+  return (
+    isReserved(subject) ||
+    subject.startsWith(invitedPrefix) ||
+    actsAs(identity, subject) ||
+    (await readHouseIds(cluster)).includes(subject)
+  )
+}
+
 /** The rule of `POST /tokens`. */
 export async function refuseHouseId(
-  { cluster, identity }: Call,
+  call: Call,
   { houseId, roles, subject: userId }: HttpBodyOf<'issueToken'>,
 ): Promise<Verdict> {
   const subject = encodeUserId(userId)
   if (roles.includes('operator')) return undefined
-  if (subject === operatorId || subject === demoSellerId || subject === platformId || isUnnamedId(subject))
+  if (isReserved(subject))
     return invalid(
       `subject ${subject} is only for an operator's token: give your users' ids a prefix, such as "shop:"`,
     )
 
-  // The caller is an operator, even if their token is older than the stored ids.
-  const isOfHouse =
-    subject.startsWith(invitedPrefix) ||
-    actsAs(identity, subject) ||
-    (await readHouseIds(cluster)).includes(subject)
-  if (!isOfHouse || houseId === true) return undefined
+  // A backend's id is one of the house's from its first token on, and may have had an operator's token before.
+  if (roles.includes('backend') || houseId === true || !(await isHouseId(call, subject))) return undefined
   return invalid(
     `subject ${subject} belongs to the house's staff: give your users' ids a prefix, such as "shop:". If the token is for that member of staff, add houseId (--house-id)`,
   )

@@ -7,6 +7,7 @@
  */
 
 import {
+  backendPermissions,
   bookkeeperPermissions,
   independentPermissions,
   type Permission,
@@ -26,9 +27,9 @@ import {
 import type { Role } from '../../../protocol/socket/server-frames.ts'
 import type { StreamName } from '../../../protocol/socket/streams.ts'
 import type { Cluster, SaleView } from '../../../state-cluster/engine.ts'
-import { hasRole, type Identity } from '../auth/auth.ts'
+import { actsForHouse, hasRole, type Identity } from '../auth/auth.ts'
 import { actsAs, owns, subjectOf } from '../auth/caller.ts'
-import { invitedPrefix } from './revoked.ts'
+import { invitedPrefix, isFromBackend } from './revoked.ts'
 
 /** The identity of the server itself, when it reads for a mail, a pay link or a job. It holds every permission. */
 export const theServer = Symbol('the server')
@@ -109,6 +110,8 @@ function listJobs(subject: SubjectId, within: Staffed): readonly Position[] {
 }
 
 function listPositions(who: Identity, within: Staffed): readonly Position[] {
+  // A backend can issue a token for any id, so that token must not inherit a job in the house's sales.
+  if (isFromBackend(who) && findListedStanding(who, within) === 'house') return []
   const subject = subjectOf(who)
   return within.sellerId === subject && !hasLeftHouse(who, within) ? ['seller'] : listJobs(subject, within)
 }
@@ -143,11 +146,17 @@ function findOwnStanding(who: Identity): Standing {
   return standing === 'unknown' ? 'independent' : standing
 }
 
+function findListedStanding(who: Identity, within: Listing | undefined): SellerStanding {
+  const known = who.standings?.known
+  return within && known ? decideStanding(known, within) : 'unknown'
+}
+
 /** The standing of `within`, which decides for all of its staff but operators. Without `within`, the caller's own. */
 export function findStanding(who: Principal, within?: Listing): Standing {
-  if (typeof who !== 'object' || hasRole(who, 'operator')) return 'house'
-  const known = who.standings?.known
-  const standing = within && known ? decideStanding(known, within) : 'unknown'
+  if (typeof who !== 'object' || actsForHouse(who)) return 'house'
+  // Otherwise a backend would gain the powers of staff by issuing itself a vouched seller's token.
+  if (isFromBackend(who)) return 'independent'
+  const standing = findListedStanding(who, within)
   // An unknown seller may be an operator or a stranger. The house's own people can work there, and nobody else gains.
   return standing === 'unknown' ? findOwnStanding(who) : standing
 }
@@ -194,6 +203,8 @@ export const isTrustedWith = (who: Principal, permission: Permission, within?: S
 
 /** Says what an operator must do for a caller whose standing lacks the permission. */
 export function adviseOnTrust(who: Principal, permission: Permission, within?: Staffed): string {
+  if (typeof who === 'object' && isFromBackend(who))
+    return "ask an operator, because a token from a site's backend has only the rights of an independent seller"
   const hasFee = typeof who === 'object' && who.standings?.known?.hasFee === true
   return standingAllows(hasFee ? 'vouched' : 'trusted', who, permission, within)
     ? `ask an operator to vouch for the seller ${within?.sellerId ?? subjectOf(who)} on the office's marketplace page`
@@ -206,6 +217,7 @@ export const mayReadHoldReason = (who: Principal, within: Staffed): boolean =>
 
 function holdsByRole(who: Identity, permission: Permission): boolean {
   if (hasRole(who, 'bookkeeper') && bookkeeperPermissions.includes(permission)) return true
+  if (hasRole(who, 'backend') && backendPermissions.includes(permission)) return true
   return (holders[permission] ?? []).some(
     (role) => hasRole(who, role) && (role !== 'seller' || isTrustedWith(who, permission)),
   )

@@ -57,6 +57,16 @@ export const dateAfter = (revoked: RevokedTokens, subject: SubjectId, startedMs:
 export const toSponsor = (revoked: RevokedTokens, id: SubjectId): Sponsor | undefined =>
   id.startsWith(invitedPrefix) ? { id, seen: findNewestSerial(revoked) } : undefined
 
+/** A backend sponsors every token that it issues, so that revoking a leaked backend's token ends those too. */
+export const toBackendSponsor = (revoked: RevokedTokens, id: SubjectId): Sponsor => ({
+  id,
+  seen: findNewestSerial(revoked),
+})
+
+/** Only invited staff and backends are sponsors, and no backend has the id of invited staff. Renewals and device links keep the sponsor. */
+export const isFromBackend = ({ sponsor }: Identity): boolean =>
+  sponsor !== undefined && !sponsor.id.startsWith(invitedPrefix)
+
 export { invitedPrefix } from '../../../protocol/ids.ts'
 
 export const revokedAnswer = (): HttpAnswer =>

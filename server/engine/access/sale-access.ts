@@ -4,7 +4,7 @@ import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { type Cluster, reads, type SaleView, termsOfSection } from '../../../state-cluster/engine.ts'
-import { hasRole, type Identity } from '../auth/auth.ts'
+import { actsForHouse, type Identity } from '../auth/auth.ts'
 import { actsAs } from '../auth/caller.ts'
 import { wireView } from '../frames/frames.ts'
 import { isStaff, may } from './policy.ts'
@@ -62,5 +62,5 @@ export function pickStaffRole(
   sale: SaleView,
 ): { readonly staffRole?: 'operator' | 'seller' } {
   if (actsAs(identity, sale.sellerId) || !isStaff(identity, sale)) return {}
-  return { staffRole: hasRole(identity, 'operator') ? 'operator' : 'seller' }
+  return { staffRole: actsForHouse(identity) ? 'operator' : 'seller' }
 }

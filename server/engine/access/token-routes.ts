@@ -5,8 +5,9 @@ import type { TokenIssuedBody, TokensRevokedBody } from '../../../protocol/http/
 import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { decodeUserId, encodeUserId, isEncodedUserId } from '../../../protocol/user-ids.ts'
+import { readDescription } from '../../../protocol/values/person-description.ts'
 import type { Cluster } from '../../../state-cluster/engine.ts'
-import type { Identity, Tokens } from '../auth/auth.ts'
+import { actsForHouse, hasRole, type Identity, type Tokens } from '../auth/auth.ts'
 import { subjectOf } from '../auth/caller.ts'
 import { isOutside, outsideSubject } from '../auth/outside.ts'
 import type { ServerConfig } from '../config.ts'
@@ -22,6 +23,7 @@ import {
   readRevoked,
   refuseEndedSession,
   revokedAnswer,
+  toBackendSponsor,
   toSponsor,
 } from './revoked.ts'
 
@@ -63,7 +65,8 @@ async function issueToken(
     return invalid('this subject belongs to the identity provider, which issues its tokens')
   const { subject: actor, ...by } = senderOf(call, body.reason)
   const startedMs = clock.nowMs()
-  const isForOperator = roles.includes('operator')
+  // The state then keeps the subject as one of the house's ids.
+  const isForOperator = roles.includes('operator') || roles.includes('backend')
   // Record the audit event first, so that no token is in use without one.
   await propose(cluster, firstGroup(cluster), {
     type: 'note_act',
@@ -77,19 +80,19 @@ async function issueToken(
   const revoked = await readRevoked(cluster)
   if (isRevoked(revoked, identityOf(call))) return revokedAnswer()
   const ttlSeconds = body.ttlSeconds ?? config.tokenTtlSeconds
-  const sponsor = toSponsor(revoked, actor) ?? identityOf(call).sponsor
+  const sponsor = hasRole(call.identity, 'operator')
+    ? (toSponsor(revoked, actor) ?? identityOf(call).sponsor)
+    : toBackendSponsor(revoked, actor)
   const { token, expiresAtMs } = await tokens.issue(subject, roles, ttlSeconds, startedMs, { sponsor })
   const answer: TokenIssuedBody = { token, subject: decodeUserId(subject), roles, expiresAt: expiresAtMs }
   return jsonAnswer(201, answer)
 }
 
 /** The lifetime of a token that continues this session. */
-export function findRenewedSeconds(
-  { expiresAtMs, issuedAtMs, roles }: Identity,
-  config: ServerConfig,
-): number {
+export function findRenewedSeconds(identity: Identity, config: ServerConfig): number {
+  const { expiresAtMs, issuedAtMs } = identity
   const lifeSeconds = Math.max(1, Math.floor((expiresAtMs - issuedAtMs) / 1000))
-  return roles.includes('operator') ? lifeSeconds : Math.min(lifeSeconds, config.tokenTtlSeconds)
+  return actsForHouse(identity) ? lifeSeconds : Math.min(lifeSeconds, config.tokenTtlSeconds)
 }
 
 /**
@@ -142,14 +145,19 @@ async function revokeTokens(
       'outsideSubject must be 1 to 255 printable characters, and cannot be combined with subject',
     )
   const subject = outside ?? body.subject
-  const { matched, typedId } = call.target ?? {}
+  if (
+    body.matchedBy !== undefined &&
+    (subject === undefined || !readDescription(decodeUserId(body.matchedBy)))
+  )
+    return invalid('matchedBy must be the address, number or name of subject')
+  const matched = call.target?.matched
   const named = { ...(subject !== undefined && { subject }), ...(matched && { matched }) }
   if (body.dryRun) return jsonAnswer(200, { ...named, revoked: false } satisfies TokensRevokedBody)
 
   // The id of a merged record still names its person, whose newer tokens have the id that was kept.
   const audited = new Set([subject, subject && tokens.merges.resolve(subject)])
   // The address that matched may also be the subject of a token that is not used yet. It stays out of the ledger.
-  for (const one of new Set([...audited, typedId ?? subject])) {
+  for (const one of new Set([...audited, body.matchedBy ?? subject])) {
     const reply = await cluster.propose(firstGroup(cluster), {
       type: 'revoke_tokens',
       ...(one !== undefined && { subject: one }),

@@ -11,7 +11,7 @@ import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { type Cluster, type Command, reads } from '../../../state-cluster/engine.ts'
 import { markEdit } from '../access/listed-as.ts'
 import { readChanged } from '../access/sale-access.ts'
-import { hasRole } from '../auth/auth.ts'
+import { actsForHouse } from '../auth/auth.ts'
 import type { ServerConfig } from '../config.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../http/answers.ts'
 import { actorOf, identityOf, propose } from '../http/call-parts.ts'
@@ -37,7 +37,7 @@ async function editAuction(
   const auctionId = call.params['id'] as AuctionId
   const before = changes.increments === null ? await readChanged(call, auctionId) : undefined
   const caller = identityOf(call)
-  const stored = hasRole(caller, 'operator') ? undefined : await cluster.read(reads.staffTerms, { auctionId })
+  const stored = actsForHouse(caller) ? undefined : await cluster.read(reads.staffTerms, { auctionId })
   const command: Command = {
     type: 'edit_auction',
     ...actorOf(call),

@@ -621,6 +621,13 @@ export function isEndedSession(identity: Identity, ended: EndedSessions | undefi
   return validAfterMs > 0 && identity.issuedAtMs <= validAfterMs && isBuyerSession(identity)
 }
 
+/**
+ * Whether the caller is an operator or a site's backend. Both work in every sale and without rate limits, and the state machine
+ * knows both as operators. This grants no permission: the policy decides what each may do.
+ */
+export const actsForHouse = (identity: Identity | undefined): boolean =>
+  hasRole(identity, 'operator') || hasRole(identity, 'backend')
+
 /** Whether an identity has a role. A client without a token has none. */
 export function hasRole(identity: Identity | undefined, role: Role): boolean {
   return identity?.roles.includes(role) ?? false

@@ -25,7 +25,7 @@ import { hopsOfForwarded, hopsOfList, plainAddress } from '../limits/forwarded.t
 import { ReachedLimits } from '../limits/reached-limits.ts'
 import { SocketMemory } from '../limits/socket-memory.ts'
 import type { HttpRequest } from '../transport/socket.ts'
-import { hasRole, type Identity } from './auth.ts'
+import { actsForHouse, hasRole, type Identity } from './auth.ts'
 
 /** Any of these headers shows that a request came through a proxy, whichever one is configured as trusted. */
 const forwardingHeaders = [
@@ -159,7 +159,7 @@ export class ClientLimits {
    * monotonic.
    */
   request(identity: Identity | undefined, address: string, nowMs: number): number {
-    if (hasRole(identity, 'operator')) return 0
+    if (actsForHouse(identity)) return 0
     return this.reached.noteWait(
       'MARTILLO_REQUESTS_PER_SECOND',
       this.#requests.take(keyOf(identity, address), nowMs),
@@ -171,7 +171,7 @@ export class ClientLimits {
    * address.
    */
   holder(identity: Identity | undefined, address: string): Holder {
-    const isExempt = hasRole(identity, 'operator')
+    const isExempt = actsForHouse(identity)
     const key = keyOf(identity, address)
     return identity === undefined ? { key, isExempt, network: networkOf(address) } : { key, isExempt }
   }
@@ -184,7 +184,7 @@ export class ClientLimits {
   }
 
   registration(identity: Identity | undefined, address: string, nowMs: number): number {
-    if (hasRole(identity, 'operator')) return 0
+    if (actsForHouse(identity)) return 0
     const waitMs = this.reached.noteWait(
       'MARTILLO_REGISTRATIONS_BURST',
       this.#registrations.take(keyOf(identity, address), nowMs),
@@ -201,7 +201,7 @@ export class ClientLimits {
    * Returns the milliseconds until a batch of `count` bids or orders may be proposed, or 0 to propose it now.
    */
   bid(identity: Identity, nowMs: number, count = 1): number {
-    if (hasRole(identity, 'operator')) return 0
+    if (actsForHouse(identity)) return 0
     // A batch larger than the burst could never pass, so the excess is charged as debt.
     const atOnce = Math.min(count, this.#config.bidsBurst)
     const waitMs = this.reached.noteWait(
@@ -214,7 +214,7 @@ export class ClientLimits {
 
   /** Charges a bidder for an expensive request, as if it had made `bids` more bids. */
   worked(identity: Identity, bids: number, nowMs: number): void {
-    if (bids > 0 && !hasRole(identity, 'operator')) this.#bids.charge(identity.subject, nowMs, bids)
+    if (bids > 0 && !actsForHouse(identity)) this.#bids.charge(identity.subject, nowMs, bids)
   }
 
   /**

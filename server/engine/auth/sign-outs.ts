@@ -10,7 +10,7 @@ import type { RevokedTokens } from '../../../state-cluster/engine.ts'
 
 type SignOut = NonNullable<RevokedTokens['signOuts']>[number]
 
-/** The member of staff who handed a session out, and the newest sign-out at that moment. */
+/** The member of staff or the backend that handed a session out, and the newest sign-out at that moment. */
 export interface Sponsor {
   readonly id: SubjectId
   readonly seen: number

@@ -3,7 +3,7 @@ import type { GroupId } from '../../../protocol/ids.ts'
 import type { IncidentBody, IncidentsBody } from '../../../protocol/operating/incidents.ts'
 import { compact, reads } from '../../../state-cluster/engine.ts'
 import { type FindStaffed, may } from '../access/policy.ts'
-import { hasRole } from '../auth/auth.ts'
+import { actsForHouse } from '../auth/auth.ts'
 import { dependOnValue } from '../dependencies.ts'
 import type { Faults } from '../faults.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../http/answers.ts'
@@ -65,7 +65,7 @@ export function incidentHandlers({ faults, findStaffed }: IncidentContext) {
     if (found === undefined)
       return problemAnswer('not_found', { detail: 'there is no such incident: it may have been closed' })
     if (found.groupId !== undefined) {
-      const role = hasRole(call.identity, 'operator') ? 'operator' : 'seller'
+      const role = actsForHouse(call.identity) ? 'operator' : 'seller'
       const by = senderOf(call, undefined)
       const reply = await call.cluster.propose(found.groupId, {
         type: 'resolve_incident',

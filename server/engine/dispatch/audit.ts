@@ -22,7 +22,7 @@ import { type Fields, readField } from '../access/fields.ts'
 import type { Admitted } from '../access/guards.ts'
 import type { ActPart, Meter, OwedMeter } from '../access/meters.ts'
 import { firstGroup } from '../access/revoked.ts'
-import { hasRole } from '../auth/auth.ts'
+import { actsForHouse, hasRole } from '../auth/auth.ts'
 import { subjectOf } from '../auth/caller.ts'
 import { findHomeId } from '../auth/link-scope.ts'
 import { problemAnswer } from '../http/answers.ts'
@@ -50,7 +50,7 @@ const amountsMax = 128
 /** The most `fields` that one audit event holds. */
 const fieldsMax = 64
 
-const roles = ['operator', 'seller', 'bookkeeper', 'auditor'] as const
+const roles = ['seller', 'bookkeeper', 'auditor'] as const
 
 const readResponse = ({ body }: HttpAnswer): Fields =>
   typeof body === 'string' && body.startsWith('{') ? JSON.parse(body) : {}
@@ -94,7 +94,7 @@ export class AuditLog {
   async #record(act: Act, handle: () => Outcome): Promise<HttpAnswer> {
     const { admitted, audit, body, call, meter, operation } = act
     const isWhole = audit.by === 'dispatcher'
-    const role = roles.find((one) => hasRole(call.identity, one))
+    const role = actsForHouse(call.identity) ? 'operator' : roles.find((one) => hasRole(call.identity, one))
     // Only staff use an operation that is closed to bidders, even on a record of their own.
     const isStaffAct = admitted.isGranted || operation.allow?.includes('bidder') === false
     if (!isStaffAct || isDryRun(body) || role === undefined) return handle()

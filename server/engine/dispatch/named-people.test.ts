@@ -22,7 +22,6 @@ const takingAnyId: readonly string[] = [
   'admitBidder',
   'blockBidder',
   'issueToken',
-  'revokeGuestLinks',
   'revokeTokens',
   'saveSeller',
   'setSaleStaff',

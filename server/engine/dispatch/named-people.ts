@@ -47,6 +47,12 @@ function askForId(people: readonly MatchedPerson[]): HttpAnswer {
   })
 }
 
+function askWhichIsMeant({ id, name = 'an erased person' }: MatchedPerson): HttpAnswer {
+  return problemAnswer('several_match', {
+    detail: `no record has this id, but it is the address, number or name of ${name}. If you mean that person, give the id ${decodeUserId(id)}. If it is the id of a token, add asId`,
+  })
+}
+
 export class NamedPeople {
   readonly #target: PersonTarget | undefined
   readonly #lookups: Policy['personLookups']
@@ -90,15 +96,18 @@ export class NamedPeople {
 
     // An id may look like an address, and anybody can register with any address. So the id comes first.
     const exact = isId(typedId) ? await lookup.findById(typedId) : undefined
-    if (exact !== undefined) return { call: { ...call, target: { typedId, matched: exact } }, body }
+    if (exact !== undefined) return { call: { ...call, target: { matched: exact } }, body }
 
-    // Without `asId`, registering twice with a token's id as the address would shield that token.
+    // Without `asId`, registering with a token's id as the address would shield that token.
     const description = Object(body).asId === true ? undefined : readDescription(decodeUserId(typedId))
     const people = searches && description !== undefined ? await lookup.search(description) : []
     if (people.length > 1) return askForId(people)
 
     const [matched] = people
-    const searched: Call = { ...call, target: { typedId, matched } }
+    // The text may be the id of a site's user who has not come yet, so only a dry run may take it for somebody else.
+    if (matched !== undefined && Object(body).dryRun !== true) return askWhichIsMeant(matched)
+
+    const searched: Call = { ...call, target: { matched } }
     if (matched === undefined) {
       const mayProceed = ifUnmatched === 'proceed' || (ifUnmatched === 'ignore' && description === undefined)
       if (mayProceed) return { call: searched, body }

@@ -7,7 +7,7 @@ import { assert } from '../../../lib/runtime/assert.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Span } from '../../../lib/runtime/traces.ts'
 import type { Cluster, Command, Reply, Sender } from '../../../state-cluster/engine.ts'
-import { hasRole, type Identity } from '../auth/auth.ts'
+import { actsForHouse, type Identity } from '../auth/auth.ts'
 import { subjectOf } from '../auth/caller.ts'
 import type { ClientLimits } from '../auth/client-limits.ts'
 import type { ServerConfig } from '../config.ts'
@@ -94,7 +94,7 @@ export function identityOf(call: Call): Identity {
 /** The command fields that identify a member of staff, whom the state machine checks again. */
 export function actorOf(call: Call) {
   const identity = identityOf(call)
-  return { subject: subjectOf(identity), ...requestOf(call), operator: hasRole(identity, 'operator') }
+  return { subject: subjectOf(identity), ...requestOf(call), operator: actsForHouse(identity) }
 }
 
 /**

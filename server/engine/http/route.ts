@@ -9,7 +9,7 @@
 import type { Span } from '../../../lib/runtime/traces.ts'
 import { type HttpBodyName, type HttpBodyOf, readHttpBody } from '../../../protocol/http/http-bodies.ts'
 import { type HttpQueryName, type HttpQueryOf, readHttpQuery } from '../../../protocol/http/http-queries.ts'
-import type { RequestId, SubjectId } from '../../../protocol/ids.ts'
+import type { RequestId } from '../../../protocol/ids.ts'
 import type { OperationId, OperationOf } from '../../../protocol/operations/index.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'
 import type { MatchedPerson } from '../../../protocol/values/named-person.ts'
@@ -20,8 +20,6 @@ import { problemAnswer, withIgnoredFields } from './answers.ts'
 
 /** The request as a handler receives it. */
 export interface FoundTarget {
-  /** What the request named, as an id. The request itself now has the id of the person who matched. */
-  readonly typedId: SubjectId
   readonly matched: MatchedPerson | undefined
 }
 

@@ -9,10 +9,11 @@ import {
   reads,
   type SaleView,
 } from '../../../state-cluster/index.ts'
+import { refuseUnlessUser } from '../../engine/access/backend-rules.ts'
 import { refuseInSale } from '../../engine/access/guards.ts'
 import { adviseOnTrust, findStanding, may, theServer } from '../../engine/access/policy.ts'
-import { type Policy, refuseStaff, type Verdict } from '../../engine/access/rules.ts'
-import { hasRole } from '../../engine/auth/auth.ts'
+import { type Policy, refuseRole, refuseStaff, type Verdict } from '../../engine/access/rules.ts'
+import { actsForHouse } from '../../engine/auth/auth.ts'
 import type { Call } from '../../engine/http/route.ts'
 import { findBook, readPurchases } from '../billing/find-book.ts'
 import { readInvoices } from '../billing/invoice-reader.ts'
@@ -49,6 +50,10 @@ export const marketplacePolicy: Policy = {
   ruleOfEffects: ({ voids }) =>
     voids === 'nothing' ? undefined : (call, body) => refuseVoiding(voids, call, body),
   rules: {
+    saveSeller: (call, { subject, vouched }) =>
+      vouched === undefined || may(call.identity, 'staff.manage')
+        ? refuseUnlessUser(call, subject)
+        : refuseRole('only an operator vouches for a seller, or stops doing so'),
     createAuction: enrolCaller,
     createSale: enrolCaller,
     copySale: (call, _, sale) => enrolForCopy(call, sale),
@@ -76,7 +81,7 @@ const hasMoney = ({ invoiceId, payerId, prepaid }: PurchaseView, invoices: reado
 
 async function refuseVoiding(voids: PurchaseReach, call: Call, body: unknown): Promise<Verdict> {
   const { cluster, identity, params } = call
-  if (hasRole(identity, 'operator')) return undefined
+  if (actsForHouse(identity)) return undefined
   const isPledge = voids === 'named-pledge'
   const change: Change = { ...Object(body), id: params['id'] }
   if (voids === 'exempted-purchases' && change.taxExempt === undefined) return undefined

@@ -24,16 +24,17 @@ async function invite(name: string, email: string) {
   return { id, token: String(body['token']) }
 }
 
-test('NAMED1 an address revokes its member of staff, after a dry run that changes nothing', async () => {
+test('NAMED1 a dry run finds the member of staff with an address, whose id revokes them', async () => {
   const carla = await invite('Carla', 'carla+till@example.org')
   const matched = { id: carla.id, name: 'Carla' }
   const subject = 'Carla+Till@example.org'
 
   const trial = await house.call(operator, 'revokeTokens', { body: { subject, dryRun: true } })
   expect(trial).toEqual({ subject: carla.id, matched, revoked: false })
+  expect((await ask('POST', '/tokens/revoke', { subject })).body['code']).toBe('several_match')
   expect(await isSignedIn(carla.token)).toBe(true)
 
-  expect(await house.call(operator, 'revokeTokens', { body: { subject } })).toMatchObject({
+  expect(await house.call(operator, 'revokeTokens', { body: { subject: carla.id } })).toMatchObject({
     matched,
     revoked: true,
   })
@@ -46,16 +47,17 @@ test.each([
   ['a phone number', 'Bea Ortiz', { phone: '+1 415 555 0199' }, '+14155550199'],
   ['a full name', 'José García', {}, 'jose garcia'],
 ])(
-  'NAMED1 %s blocks and unblocks its buyer, but an export or an erasure needs the id',
+  'NAMED1 %s finds its buyer in a dry run, but a block, an export or an erasure needs the id',
   async (_, name, contact, typed) => {
     const { id } = await register(name, contact)
     const path = `/buyers/${encodeURIComponent(typed)}`
     const listBlocked = async () =>
       (await house.call(operator, 'listBlocked')).blocked.map((one) => one.bidderId)
 
-    expect((await ask('POST', '/blocks', { bidderId: typed })).body).toMatchObject({ matched: { id, name } })
-    expect(await listBlocked()).toContain(id)
-    await ask('POST', '/blocks', { bidderId: typed, blocked: false })
+    const trial = await ask('POST', '/blocks', { bidderId: typed, dryRun: true })
+    expect(trial.body).toMatchObject({ matched: { id, name } })
+    const refused = await ask('POST', '/blocks', { bidderId: typed })
+    expect(refused.body).toMatchObject({ code: 'several_match', detail: expect.stringContaining(id) })
     expect(await listBlocked()).not.toContain(id)
 
     for (const read of [path, `${path}/export`, `${path}/data`])
@@ -67,7 +69,7 @@ test.each([
   },
 )
 
-test('NAMED1 an erased person who still owes money is blocked and revoked by their address', async () => {
+test('NAMED1 an erased person who still owes money is found by their address, and revoked', async () => {
   const email = 'ivy@example.org'
   const { id, token } = await register('Ivy Dunn', { email })
   const sale = await house.call(operator, 'createSale', { body: { title: 'Rugs' } })
@@ -83,9 +85,9 @@ test('NAMED1 an erased person who still owes money is blocked and revoked by the
   await ask('POST', `/auctions/${auctionId}/close`, {})
   await ask('DELETE', `/buyers/${id}`)
 
-  expect((await ask('POST', '/blocks', { bidderId: email })).body['matched']).toEqual({ id })
+  expect((await ask('POST', '/blocks', { bidderId: email, dryRun: true })).body['matched']).toEqual({ id })
   expect(await isSignedIn(token)).toBe(true)
-  await ask('POST', '/tokens/revoke', { subject: email })
+  await ask('POST', '/tokens/revoke', { subject: id })
   expect(await isSignedIn(token)).toBe(false)
 })
 
@@ -103,7 +105,7 @@ test('NAMED1 registering with an address does not shield the token that has it a
   const subject = 'eve@example.org'
   const token = await house.tokenFor(subject, 'bidder')
   await register('A decoy', { email: subject })
-  await ask('POST', '/tokens/revoke', { subject })
+  await ask('POST', '/tokens/revoke', { subject, asId: true })
   expect(await isSignedIn(token)).toBe(false)
 
   const bidderId = 'finn@example.org' as SubjectId
@@ -153,7 +155,8 @@ test('NAMED2 a block that matched nobody is flagged, and hides nobody from a lat
   const bidderId = 'gus@example.org'
   expect((await ask('POST', '/blocks', { bidderId })).body).toEqual({ bidderId, blocked: true })
   const { id } = await register('Gus', { email: bidderId })
-  await ask('POST', '/blocks', { bidderId })
+  expect((await ask('POST', '/blocks', { bidderId, dryRun: true })).body).toMatchObject({ matched: { id } })
+  await ask('POST', '/blocks', { bidderId: id })
 
   const listFlags = async () =>
     Object.fromEntries(
@@ -178,7 +181,7 @@ test('NAMED2 removing an unknown id succeeds without an event', async () => {
   expect(await readLedger()).not.toContain(':never')
 })
 
-test('NAMED2 ending the links of a clerk refuses their address, unless it is the id of another clerk', async () => {
+test('NAMED2 ending the links of a clerk refuses anything but the id of a clerk', async () => {
   const email = 'lia@example.org'
   const { id } = await invite('Lia Voss', email)
   const endLinks = (typed: string) => ask('DELETE', `/staff/${encodeURIComponent(typed)}/guest-links`)
@@ -186,7 +189,8 @@ test('NAMED2 ending the links of a clerk refuses their address, unless it is the
   const refused = await endLinks(email)
   expect(refused.status).toBe(404)
   expect(refused.body['detail']).toContain(id)
-  expect((await endLinks('Lia Voss')).status).toBe(404)
+  for (const typed of ['Lia Voss', 'lya@example.org', 'staff:never', 'lia'])
+    expect((await endLinks(typed)).status).toBe(404)
   expect(await readLedger()).not.toContain(email)
   expect((await endLinks(id)).status).toBe(204)
 
@@ -194,7 +198,7 @@ test('NAMED2 ending the links of a clerk refuses their address, unless it is the
   expect((await endLinks(email)).status).toBe(204)
 })
 
-test('NAMED3 an address gives a job, but tells an outside seller nothing about the staff', async () => {
+test('NAMED3 an address finds a colleague for a job, but tells an outside seller nothing about the staff', async () => {
   const hana = await invite('Hana', 'hana@example.org')
   const outsider = await house.tokenFor('outsider', 'seller')
   async function giveJob(token: string, dryRun = false) {
@@ -207,7 +211,7 @@ test('NAMED3 an address gives a job, but tells an outside seller nothing about t
   }
 
   expect(await giveJob(operator, true)).toMatchObject({ matched: { id: hana.id }, staff: [] })
-  expect(await giveJob(operator)).toMatchObject({ matched: { name: 'Hana' }, staff: [{ id: hana.id }] })
+  await expect(giveJob(operator)).rejects.toThrow(hana.id)
   expect(await giveJob(outsider, true)).toEqual({ staff: [], available: [] })
 
   const { id } = await register('Ivo', { email: 'ivo@example.org' })

@@ -89,7 +89,7 @@ async function searchAllBuyers(cluster: Cluster, description: PersonDescription)
 }
 
 function lookUpBuyers({ cluster, identity }: Call): PersonLookup | undefined {
-  if (!may(identity, 'people.manage')) return undefined
+  if (!may(identity, 'people.block')) return undefined
   return {
     findById: (id) => findBuyer(cluster, id),
     search: (description) => searchAllBuyers(cluster, description),

@@ -14,7 +14,7 @@ import { KeyedBuckets, TokenBucket } from '../../../lib/runtime/token-bucket.ts'
 import type { HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import type { PictureStoredBody } from '../../../protocol/http/page-answers.ts'
 import { pictureBytesMax } from '../../../protocol/limits.ts'
-import { hasRole } from '../../engine/auth/auth.ts'
+import { actsForHouse } from '../../engine/auth/auth.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
 import type { ClientLimits } from '../../engine/auth/client-limits.ts'
 import type { ServerConfig } from '../../engine/config.ts'
@@ -71,7 +71,7 @@ export function pictureHandlers(context: PictureContext) {
   return {
     uploadPicture: (call, bytes) => {
       const storedBytes = bytesOnDisk(Math.min(bytes.length, pictureBytesMax))
-      const waitMs = hasRole(call.identity, 'operator')
+      const waitMs = actsForHouse(call.identity)
         ? 0
         : uploads.take(subjectOf(identityOf(call)), clock.monotonicMs(), storedBytes)
       return waitMs > 0

@@ -5,6 +5,7 @@ import type { JSX } from 'preact'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { BlocksBody } from '../../../../protocol/sales/sale-answers.ts'
 import { decodeUserId, isUserId } from '../../../../protocol/user-ids.ts'
+import { readDescription } from '../../../../protocol/values/person-description.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { allPages } from '../../base/all-pages.ts'
 import { houseUrlOf } from '../../base/route.ts'
@@ -96,8 +97,10 @@ export function RevokePanel(): JSX.Element {
       : warnOfNoMatch(subject)
     if (!(await app.ask(question, t`Revoke`))) return undefined
 
-    // The typed text is sent, because the server then also ends a token whose subject is that text.
-    const { matched, siteWebhooks } = await app.http.revokeTokens({ subject })
+    // The typed text is sent too, because the server then also ends a token whose subject is that text.
+    const id = decodeUserId(trial.subject ?? subject)
+    const body = { subject: id, ...(readDescription(subject) && { matchedBy: subject }) }
+    const { matched, siteWebhooks } = await apiOf(app.http).revokeTokens({ body })
     const done = matched
       ? t`${nameMatch(matched)} is signed out everywhere.`
       : t`Nobody on record matches ${subject}. Any token with exactly this id is revoked.`

@@ -34,6 +34,7 @@ const callerRoles = {
   cataloguer: 'seller',
   otherManager: 'seller',
   bookkeeper: 'bookkeeper',
+  backend: 'backend',
 } as const
 
 /** These appear only in the marketplace's table. */

@@ -98,7 +98,8 @@ export async function createLink(
     type: 'add_sign_in_link',
     hash: hashCode(code),
     holder,
-    roles,
+    // A link signs a person in, so it never carries a program's role.
+    roles: roles.filter((role) => role !== 'backend'),
     issuer: subjectOf(identity),
     issuerRole: hasRole(identity, 'operator') ? 'operator' : 'seller',
     issuedAtMs,

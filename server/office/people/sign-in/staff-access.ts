@@ -63,16 +63,24 @@ const neverInvited = (): HttpAnswer =>
 const askForIdOf = ({ id, name }: Member): HttpAnswer =>
   problemAnswer('not_found', { detail: `no clerk has this id: if you mean ${name}, give the id ${id}` })
 
-/** Finds the member whose address or name was given in place of an id. The id of a clerk who was never invited wins. */
-async function findDescribedMember(call: Call, typedId: SubjectId): Promise<Member | undefined> {
+/** A clerk need not be invited, and may have lost their job since they made a link. The history is read last, because it is long. */
+async function isClerk(call: Call, id: SubjectId): Promise<boolean> {
+  const { cluster } = call
+  return (
+    (await findMember(call, id)) !== undefined ||
+    (await readHouseIds(cluster)).includes(id) ||
+    (await readSales(cluster)).some((sale) => hasIdOfStaff(describeSeller(id), sale)) ||
+    (await readActs(cluster, { id, invitedAtMs: 0 })).length > 0
+  )
+}
+
+/** Names the member whose address or name was given in place of an id, if there is one. */
+async function refuseUnknownClerk(call: Call, typedId: SubjectId): Promise<HttpAnswer> {
   const description = readDescription(decodeUserId(typedId))
   const member = description && (await readStaff(call)).find((one) => fits(description, one))
-  if (member === undefined) return undefined
-
-  const isClerk =
-    (await readHouseIds(call.cluster)).includes(typedId) ||
-    (await readSales(call.cluster)).some((sale) => hasIdOfStaff(describeSeller(typedId), sale))
-  return isClerk ? undefined : member
+  return member
+    ? askForIdOf(member)
+    : problemAnswer('not_found', { detail: 'no clerk has this id: see GET /staff' })
 }
 
 export function staffAccessHandlers({ revoked }: StaffAccessContext) {
@@ -91,8 +99,7 @@ export function staffAccessHandlers({ revoked }: StaffAccessContext) {
       const { cluster, params } = call
       const issuer = params['id'] as SubjectId
       if (!isId(issuer)) return problemAnswer('not_found')
-      const described = await findDescribedMember(call, issuer)
-      if (described !== undefined) return askForIdOf(described)
+      if (!(await isClerk(call, issuer))) return await refuseUnknownClerk(call, issuer)
 
       await cluster.propose(firstGroup(cluster), {
         type: 'revoke_links',
@@ -179,7 +186,10 @@ async function findReadableGuests(
   )
 }
 
-async function readActs(cluster: Cluster, { id, invitedAtMs }: Member): Promise<Act[]> {
+async function readActs(
+  cluster: Cluster,
+  { id, invitedAtMs }: Pick<Member, 'id' | 'invitedAtMs'>,
+): Promise<Act[]> {
   const stream = { kind: 'house', key: '' } as const
   const acts: Act[] = []
   for (const groupId of cluster.groups) {

@@ -27,7 +27,7 @@ import { markEdit } from '../../../engine/access/listed-as.ts'
 import { may } from '../../../engine/access/policy.ts'
 import { pickStaffRole } from '../../../engine/access/sale-access.ts'
 import { buildPatch, buildPrivate, buildTerms } from '../../../engine/auctions/auction-terms.ts'
-import { hasRole } from '../../../engine/auth/auth.ts'
+import { actsForHouse } from '../../../engine/auth/auth.ts'
 import { subjectOf } from '../../../engine/auth/caller.ts'
 import { identityOf } from '../../../engine/http/call-parts.ts'
 import { newRequestId } from '../../../engine/http/derived-ids.ts'
@@ -107,7 +107,7 @@ export class BatchPlanner {
   #sender() {
     const identity = identityOf(this.#request.call)
     const requestId = `${this.#idPrefix}-${this.#commands++}` as RequestId
-    return { subject: subjectOf(identity), requestId, operator: hasRole(identity, 'operator') }
+    return { subject: subjectOf(identity), requestId, operator: actsForHouse(identity) }
   }
 
   #noteIgnored(at: number, paths: readonly string[] = []): void {
