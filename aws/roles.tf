@@ -8,7 +8,7 @@ locals {
   grants = {
     server = [
       { Resource = aws_sqs_queue.notifications.arn, Action = ["sqs:GetQueueAttributes", "sqs:SendMessage"] },
-      { Resource = aws_sqs_queue.dead_letters.arn, Action = local.dead_letter_actions },
+      { Resource = aws_sqs_queue.dead_letters.arn, Action = concat(local.dead_letter_actions, ["sqs:GetQueueAttributes"]) },
       { Resource = local.bucket_arns.pictures, Action = ["s3:ListBucket"] },
       { Resource = "${local.bucket_arns.pictures}/*", Action = ["s3:GetObject", "s3:PutObject", "s3:DeleteObject"] },
     ]

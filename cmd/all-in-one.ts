@@ -34,6 +34,7 @@ import {
   startServer,
 } from '../server/index.ts'
 import {
+  countQueuedLetters,
   createSitePoster,
   isUnlistedPush,
   type NotifierParts,
@@ -288,13 +289,20 @@ async function startNotifications(
     isUnlistedPush: (url: string) => isUnlistedPush(config.notifier, url),
     eraseRemoved: () => notifier.eraseRemoved(),
     visitDeadLetters: visitDeadLetters(byHand),
+    countQueuedLetters: () => countQueuedLetters(config.notifier),
     listRetriedMail: notifier.listRetriedMail,
     countPutBackMail: notifier.countPutBackMail,
     demoInbox: notifier.demoInbox,
   }
   const forServer = {
     sink: notifier.sink,
-    sitePoster: createSitePoster(config.notifier, clock, notifier.webhookSecretOf),
+    sitePoster: createSitePoster({
+      config: config.notifier,
+      clock,
+      metrics,
+      attempts: notifier.attempts,
+      secretOf: notifier.webhookSecretOf,
+    }),
     webhookSecretOf: notifier.webhookSecretOf,
     notifications,
     ...(await shared?.start(start, notifier, { notifications, byHand, config, drill: parts.drill })),

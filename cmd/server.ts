@@ -49,11 +49,14 @@ import { startHeartbeats } from '../monitor/index.ts'
 import type { ServerId } from '../protocol/ids.ts'
 import { type RunningServer, type ServerOptions, serverSection, startServer } from '../server/index.ts'
 import {
+  type AttemptLog,
+  countQueuedLetters,
   createSitePoster,
   Erasure,
   eraseLetters,
   isUnlistedPush,
   notifierConfig,
+  openAttemptLog,
   openSink,
   pushKeyOf,
   sharedWebhookKey,
@@ -133,6 +136,22 @@ function healthService(
   }
 }
 
+/** A server posts the site's webhooks itself, so it keeps the log of those attempts. */
+function attemptLogService({ clock, config, logger }: Options): Service<AttemptLog> {
+  const parts = {
+    dataFolder: config.server.dataDir,
+    megabytesMax: config.notifier.webhookAttemptsMb,
+    clock,
+    logger,
+  }
+  return {
+    ...deadlines,
+    name: 'webhook attempts',
+    start: async () => openAttemptLog(parts),
+    stop: (log) => log.close(),
+  }
+}
+
 async function startParts(
   start: StartService,
   options: Options,
@@ -172,6 +191,7 @@ async function startParts(
     },
     stop: async (sink) => await sink?.close(),
   })
+  const attempts = await start(attemptLogService(options))
   const desk = await openRemoteDesk(start, config.services, logger)
   const backups = { config: config.backup, deployment: describeDeployment(config), clock, metrics, logger }
   const healthToken = () => healthTokensOf(config.process, tcp.secrets)[0]
@@ -197,7 +217,7 @@ async function startParts(
     stopDeadlineMs: deadlines.stopDeadlineMs + config.server.drainGraceMs,
     async start() {
       const server = await startServer({
-        ...serverOptions(options, { cluster, drill, sink, traces }),
+        ...serverOptions(options, { attempts, cluster, drill, sink, traces }),
         readBackupHealth: () => readClusterBackup(nodeOptions),
         readUpgradeWait: featureSwitch.readWait,
         searchLogs: houseLogs(options.logs, healthToken, options.outside),
@@ -228,11 +248,18 @@ async function startParts(
 function serverOptions(
   { config, clock, logger, metrics, outside }: Options,
   {
+    attempts,
     cluster,
     drill,
     sink,
     traces,
-  }: { cluster: ServerOptions['cluster']; drill: Drill; sink: ServerOptions['sink']; traces: Traces },
+  }: {
+    attempts: AttemptLog
+    cluster: ServerOptions['cluster']
+    drill: Drill
+    sink: ServerOptions['sink']
+    traces: Traces
+  },
 ): ServerOptions {
   const key = sharedWebhookKey(config.notifier, config.server.jwtSecret)
   const visit = visitDeadLetters({ config: config.notifier, dataFolder: config.server.dataDir, clock })
@@ -254,7 +281,15 @@ function serverOptions(
     webDir,
     drill,
     traces: loggedTraces(traces, logger, clock),
-    sitePoster: key && createSitePoster(config.notifier, clock, (signer) => webhookSecretOf(key, signer)),
+    sitePoster:
+      key &&
+      createSitePoster({
+        config: config.notifier,
+        clock,
+        metrics,
+        attempts,
+        secretOf: (signer) => webhookSecretOf(key, signer),
+      }),
     ...(sink !== undefined && {
       sink,
       notifications: {
@@ -262,6 +297,7 @@ function serverOptions(
         isUnlistedPush: (url) => isUnlistedPush(config.notifier, url),
         drill,
         visitDeadLetters: visit,
+        countQueuedLetters: () => countQueuedLetters(config.notifier),
         eraseRemoved: () => erasure.run(),
       },
     }),

@@ -1,4 +1,4 @@
-/** A site's webhook catches up with the events of several sales, after its receiver was down (docs/guides/marketplace.md). */
+/** A site's webhook catches up with the events of several sales, after its receiver was down. It keeps refusing one more sale (docs/guides/marketplace.md). */
 import type { LotEvent } from '../../protocol/office/billing/marketplace.ts'
 import { startReceiver } from '../../tests/support/webhook-receiver.ts'
 import { checkCount, type Job } from './job.ts'
@@ -23,16 +23,19 @@ export const siteWebhook: Job = {
     for (let count = 0; count < saleCount; count++)
       lotIds.push(...(await createSale(api, lotsPerSale, tokens)).lotIds)
 
+    const [stuckLotId] = (await createSale(api, 1, tokens)).lotIds
+
     let isUp = false
     const takenIds = new Set<string>()
     const latestBySale = new Map<string, number>()
     let lateCount = 0
     let first: { readonly ms: number; readonly serverCpuMs: number } | undefined
     const receiver = await startReceiver(({ body, id }, response) => {
+      const { at, auctionId } = (JSON.parse(body) as { readonly data: LotEvent }).data
       if (!isUp) return void response.writeHead(503).end()
+      if (auctionId === stuckLotId) return void response.writeHead(500).end()
       first ??= { ms: performance.now(), serverCpuMs: house.readServerCpuMs() }
 
-      const { at, auctionId } = (JSON.parse(body) as { readonly data: LotEvent }).data
       const [saleId = ''] = auctionId.split(':')
       if (at >= (latestBySale.get(saleId) ?? 0)) latestBySale.set(saleId, at)
       else if (!takenIds.has(id)) lateCount += 1
@@ -42,6 +45,7 @@ export const siteWebhook: Job = {
     try {
       await api.send('/marketplace/webhooks', { url: receiver.endpoint('site'), kinds: ['outbid'] })
       // The first bid on a lot outbids nobody.
+      await placeBids(api, { count: 3, lotIds: [stuckLotId as string], random, tokens })
       await placeBids(api, { count: size + lotIds.length, lotIds, random, tokens })
       isUp = true
       await receiver.until(() => takenIds.size === size)

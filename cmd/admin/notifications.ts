@@ -15,6 +15,7 @@ import {
   type Attempt,
   attemptsOf,
   type ByHand,
+  countQueuedLetters,
   notifierConfig,
   openByHand,
   sharedWebhookKey,
@@ -80,6 +81,15 @@ function lineOf({ became, detail, letter }: Visited): string {
   return `${what}: ${became}${detail === undefined ? '' : `, ${detail}`}`
 }
 
+/** A queue shows only a buyer's first dead letters. The warning goes to standard error, which a script does not parse. */
+async function warnOfHiddenLetters(seen: number, options: CommonOptions, shell: Shell): Promise<void> {
+  const queued = await countQueuedLetters((await settings(options, shell)).notifier)
+  if (queued === undefined ? seen > 0 : queued > seen)
+    shell.io.stderr.write(
+      'warning: the queue may hide more dead letters behind these: retry or drop these first\n',
+    )
+}
+
 export async function goThroughLetters(
   fate: 'keep' | 'retry' | 'drop',
   options: LetterOptions,
@@ -95,8 +105,10 @@ export async function goThroughLetters(
   const byHand = await open(options, shell)
   let found = 0
   let failed = 0
+  let seen = 0
   try {
     for await (const visited of byHand.letters.visit((letter) => (isMeant(letter) ? fate : 'keep'))) {
+      seen++
       if (!isMeant(visited.letter)) continue
       found++
       if (visited.became === 'failed') failed++
@@ -111,6 +123,7 @@ export async function goThroughLetters(
   } finally {
     byHand.close()
   }
+  if (fate === 'keep' && id === undefined && found < most) await warnOfHiddenLetters(seen, options, shell)
   if (found === 0 && id !== undefined)
     throw new CliFailure(exitCodes.refused, `there is no dead letter ${id}`, { code: 'not_found' })
   if (found === 0 && options.json !== true) print(shell, options, { text: 'no dead letters', facts: {} })

@@ -26,6 +26,7 @@ const subjects: Record<CheckName, Record<MailLanguage, string> & { readonly scop
   'after-sale': { scope: 'deployment', en: 'After-sale services', es: 'Servicios de posventa' },
   parked: { scope: 'deployment', en: 'Parked orders', es: 'Pedidos detenidos' },
   upgrade: { scope: 'deployment', en: 'Upgrade', es: 'Actualización' },
+  'site webhooks': { scope: 'deployment', en: 'Webhooks of your site', es: 'Webhooks de tu sitio' },
   certificate: { scope: 'machine', en: 'Certificate', es: 'Certificado' },
   queue: { scope: 'machine', en: 'Notification queue', es: 'Cola de notificaciones' },
   pictures: { scope: 'machine', en: 'Picture bucket', es: 'Almacén de imágenes' },

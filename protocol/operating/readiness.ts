@@ -28,6 +28,7 @@ const readinessCheck = z.strictObject({
     'after-sale',
     'parked',
     'upgrade',
+    'site webhooks',
     ...watchedServices,
   ]),
   state: z.enum(['well', 'warning', 'fault']),

@@ -15,7 +15,7 @@ const forOperators = { allow: ['operator'], resource: 'none', status: 200 } as c
 const reading = {
   ...forOperators,
   method: 'GET',
-  permission: 'deployment.read',
+  permission: 'marketplace.manage',
   audit: 'none',
   refusals: [],
 } as const
@@ -23,7 +23,7 @@ const readingOwn = { ...reading, allow: ['seller', 'operator'], permission: 'sal
 const changing = {
   ...forOperators,
   method: 'POST',
-  permission: 'deployment.manage',
+  permission: 'marketplace.manage',
   refusals: [...decided, 'not_found', 'state_changed'],
 } as const
 
@@ -80,17 +80,18 @@ export const marketplaceOperations = {
   listSiteWebhooks: {
     ...reading,
     path: '/marketplace/webhooks',
-    summary: "Lists the site's webhooks and their failures",
+    summary: "Lists the site's webhooks with their failures and stuck events",
     answer: siteWebhooksBody,
   },
   addSiteWebhook: {
     ...changing,
     path: '/marketplace/webhooks',
-    summary: 'Adds a webhook that gets later events of money or of lots, signed and in order within a sale',
+    summary:
+      'Adds a webhook that gets later events of money or of lots, signed and in order within a sale. With `skip`, gives up on a stuck event',
     body: 'addSiteWebhook',
     status: 201,
     answer: siteWebhookBody,
-    audit: byDispatcher(outsideSales, { ...plain, record: 'response.id' }),
+    audit: byDispatcher(outsideSales, { ...plain, record: 'response.id', reason: 'body.skip' }),
   },
   removeSiteWebhook: {
     ...changing,

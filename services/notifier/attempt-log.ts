@@ -24,7 +24,7 @@ export interface Attempt {
   readonly at: number
   /** The notification's id. */
   readonly id: string
-  /** The buyer's id, followed by a slash and a webhook id for an additional webhook. */
+  /** The buyer's id, followed by a slash and a webhook id for an additional webhook. A site's webhook is `site ID`. */
   readonly recipient: string
   /** The URL without its query string. */
   readonly endpoint: string
@@ -38,8 +38,10 @@ export interface Attempt {
   readonly fault?: string
 }
 
+type Destination = Pick<ReceivedMessage, 'endpoint' | 'groupId' | 'receives'>
+
 export interface AttemptLog {
-  add(id: string, message: ReceivedMessage, result: PostResult): void
+  add(id: string, message: Destination, result: PostResult): void
   /** Adds lines that another member has logged. */
   copy(lines: readonly string[]): void
   readonly erase: EraseStep
@@ -89,7 +91,7 @@ function wasMade({ failure }: Extract<PostResult, { ok: false }>): boolean {
 
 function attemptOf(
   id: string,
-  { endpoint = '', groupId: recipient, receives }: ReceivedMessage,
+  { endpoint = '', groupId: recipient, receives }: Destination,
   result: PostResult,
   clock: Clock,
 ): Attempt {

@@ -15,6 +15,7 @@ import type { NotifierConfig } from './config.ts'
 import { type DeadLetterBox, fileBox, queueBox } from './dead-letter-box.ts'
 import { deadLettersIn, hasQueue } from './homes.ts'
 import { withPush } from './push.ts'
+import { QueueError } from './queue.ts'
 import type { BuyerSource } from './recipients.ts'
 import { existingWebhookKey, type WebhookKey, webhookSecretOf } from './secret.ts'
 import { type PostResult, webhookPoster } from './webhook.ts'
@@ -113,5 +114,22 @@ export function visitDeadLetters(parts: ByHandParts): DeadLetterBox['visit'] {
     } finally {
       byHand.close()
     }
+  }
+}
+
+/**
+ * Counts the dead letters in a queue, where a visit does not see those behind a kept one. Resolves with 0 without a queue,
+ * and with `undefined` if the queue does not tell.
+ */
+export async function countQueuedLetters(config: NotifierConfig): Promise<number | undefined> {
+  if (!hasQueue(config)) return 0
+  const queue = await (await import('./over-queue.ts')).openConfiguredQueue(config)
+  try {
+    return await queue.countLetters()
+  } catch (error) {
+    if (error instanceof QueueError) return undefined
+    throw error
+  } finally {
+    queue.close()
   }
 }

@@ -22,9 +22,15 @@ const results: readonly ('ok' | PostFailure)[] = [
 
 const mailResults: typeof results = ['ok', 'gone', 'status', 'network', 'deferred', 'held', 'stopped']
 
-export type Counters = ReturnType<typeof notifierCounters>
+export type Counters = ReturnType<typeof createCounters>
 
-export function notifierCounters(metrics: Metrics) {
+const countersByRegistry = new WeakMap<Metrics, Counters>()
+
+/** Buyers' and sites' webhooks share these counters, and a registry takes each name once. */
+export const notifierCounters = (metrics: Metrics): Counters =>
+  countersByRegistry.getOrInsertComputed(metrics, createCounters)
+
+function createCounters(metrics: Metrics) {
   return {
     sent: metrics.counter({
       name: 'martillo_notifications_sent_total',
@@ -41,7 +47,7 @@ export function notifierCounters(metrics: Metrics) {
     }),
     attempts: metrics.counter({
       name: 'martillo_webhook_attempts_total',
-      help: 'Webhook requests, by result.',
+      help: "Requests to buyers' and the site's webhooks, by result.",
       labels: { result: results },
     }),
     mailAttempts: metrics.counter({

@@ -42,8 +42,8 @@ import type { NotificationSink } from './sink.ts'
 import { TextChannel } from './texts/channel.ts'
 import { type PostResult, timed, webhookPoster } from './webhook.ts'
 
-export { type Attempt, attemptsOf } from './attempt-log.ts'
-export { type ByHand, type ByHandParts, openByHand, visitDeadLetters } from './by-hand.ts'
+export { type Attempt, type AttemptLog, attemptsOf, openAttemptLog } from './attempt-log.ts'
+export { type ByHand, type ByHandParts, countQueuedLetters, openByHand, visitDeadLetters } from './by-hand.ts'
 export { type NotifierConfig, notifierConfig } from './config.ts'
 export type { DeadLetter, Fate, Visited } from './dead-letter-box.ts'
 export { eraseLetters } from './dead-letter-box.ts'
@@ -127,6 +127,8 @@ export interface RunningNotifier {
   forgetRetriedMail(): void
   /** The dead-letter file. Absent with a queue. */
   readonly deadLetters?: DeadLetterCopy | undefined
+  /** A server in the same process logs the attempts of the site's webhooks here too. */
+  readonly attempts: Pick<AttemptLog, 'add'>
   /** Logs the attempts of another member. */
   copyAttempts(lines: readonly string[]): void
   /** The approximate length of the queue. Absent without a queue. */
@@ -210,6 +212,7 @@ export async function startNotifier(parts: NotifierParts): Promise<RunningNotifi
     adoptOpenTexts: () => texts.adoptOpenTexts(),
     forgetRetriedMail: () => mail.forget(),
     deadLetters: started.deadLetters,
+    attempts,
     copyAttempts: attempts.copy,
     countQueued: started.countQueued,
     pushKey: pushKeyOf(config, key, parts.site),

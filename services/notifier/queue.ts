@@ -99,6 +99,8 @@ export interface Queue {
    * ones of the same buyers.
    */
   holdLetters(holdS: number): Promise<readonly HeldLetter[]>
+  /** Approximately how many dead letters there are, held ones included. Rejects with `QueueError`. */
+  countLetters(): Promise<number>
   removeLetter(letter: HeldLetter): Promise<void>
   /** Makes a held dead letter visible again immediately. */
   releaseLetter(letter: HeldLetter): Promise<void>

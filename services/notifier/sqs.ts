@@ -216,17 +216,7 @@ function queueOver(client: SQSClient, url: string, deadLetterUrl: string | undef
       })
       await client.send(command, limit()).catch((error) => Promise.reject(queueError(error)))
     },
-    async count() {
-      const command = new GetQueueAttributesCommand({
-        QueueUrl: url,
-        AttributeNames: ['ApproximateNumberOfMessages', 'ApproximateNumberOfMessagesNotVisible'],
-      })
-      const { Attributes = {} } = await client
-        .send(command, limit())
-        .catch((error) => Promise.reject(queueError(error)))
-      const waiting = Number(Attributes.ApproximateNumberOfMessages ?? 0)
-      return waiting + Number(Attributes.ApproximateNumberOfMessagesNotVisible ?? 0)
-    },
+    count: () => countMessages(client, url),
     ...lettersOver(client, deadLetterUrl),
     close: () => client.destroy(),
   }
@@ -272,15 +262,28 @@ async function sendHandles(
   )
 }
 
+async function countMessages(client: SQSClient, QueueUrl: string): Promise<number> {
+  const command = new GetQueueAttributesCommand({
+    QueueUrl,
+    AttributeNames: ['ApproximateNumberOfMessages', 'ApproximateNumberOfMessagesNotVisible'],
+  })
+  const { Attributes = {} } = await client
+    .send(command, { abortSignal: AbortSignal.timeout(requestTimeoutMs) })
+    .catch((error) => Promise.reject(queueError(error)))
+  const waiting = Number(Attributes.ApproximateNumberOfMessages ?? 0)
+  return waiting + Number(Attributes.ApproximateNumberOfMessagesNotVisible ?? 0)
+}
+
 /** The operations with which an operator reviews the dead-letter queue. */
 function lettersOver(
   client: SQSClient,
   deadLetterUrl: string | undefined,
-): Pick<Queue, 'holdLetters' | 'releaseLetter' | 'removeLetter'> {
+): Pick<Queue, 'countLetters' | 'holdLetters' | 'releaseLetter' | 'removeLetter'> {
   const QueueUrl = deadLetterUrl
   const limit = () => ({ abortSignal: AbortSignal.timeout(requestTimeoutMs) })
   const failed = (error: unknown) => Promise.reject(queueError(error))
   return {
+    countLetters: async () => (QueueUrl === undefined ? 0 : await countMessages(client, QueueUrl)),
     async holdLetters(holdS) {
       if (QueueUrl === undefined) return []
       const command = new ReceiveMessageCommand({

@@ -15,7 +15,12 @@ const harmless: Record<string, readonly string[]> = {
     'POST /auctions/{id}/paper-result unlessReconnecting',
     'POST /sales/{id}/close unlessReconnecting',
   ],
+  'A page sends it only for a stuck event, which no server lists before the upgrade is finished': [
+    'POST /marketplace/webhooks skip',
+  ],
+  'The previous release still revokes the person whom the page named': ['POST /tokens/revoke matchedBy'],
   'No page sends it': [
+    'PUT /sales/{id}/staff/{subject} asId',
     'POST /auctions/{id}/close unlessReconnecting',
     'POST /sales/{id}/results/import unlessReconnecting',
   ],

@@ -1,5 +1,10 @@
 /** Spanish for the marketplace page. */
 export const spanish: Readonly<Record<string, string>> = {
+  'Stuck event': 'Evento atascado',
+  'Skip event': 'Omitir el evento',
+  'Skip this event? Your site will never get it.': '¿Omitir este evento? Tu sitio no lo recibirá nunca.',
+  'These events are being retried. Later events of the same sale wait for them.':
+    'Estos eventos se están reintentando. Los eventos posteriores de la misma venta los esperan.',
   'Failing, and will be retried: {0}': 'Falla, y se reintentará: {0}',
   'Bidders appear here when they ask for a paddle.': 'Los postores aparecen aquí cuando piden una paleta.',
   'Lower the price': 'Bajar el precio',

@@ -120,6 +120,9 @@ export const spanish: Readonly<Record<string, string>> = {
   'Log collector': 'Colector de registros',
   'Trace collector': 'Colector de trazas',
   'Logs of other processes': 'Registros de otros procesos',
+  'No event is overdue.': 'Ningún evento lleva retraso.',
+  'An event has waited {0} minutes for your site. The Marketplace page shows why.':
+    'Un evento lleva {0} minutos esperando a tu sitio. La página Plataforma muestra el motivo.',
   'Backup download': 'Descarga de la copia',
   'Report runs': 'Ejecuciones de informes',
   'The mail server has taken {0} seconds for a message, so mail is late.':

@@ -291,6 +291,17 @@ tests:
         exp_samples:
           - labels: 'ALERTS{alertname="MartilloDeadLetters", alertstate="firing", severity="warning", namespace="prd"}'
             value: 1
+  - name: an event waits for the site
+    interval: 1m
+    input_series:
+      - series: 'martillo_site_webhook_oldest_event_seconds{namespace="prd"}'
+        values: "0+60x30"
+    promql_expr_test:
+      - expr: ALERTS{alertname="MartilloSiteWebhookLate"}
+        eval_time: 20m
+        exp_samples:
+          - labels: 'ALERTS{alertname="MartilloSiteWebhookLate", alertstate="firing", severity="warning", namespace="prd"}'
+            value: 1
   - name: work waits for five minutes
     interval: 1m
     input_series:

@@ -194,6 +194,14 @@ spec:
           annotations:
             summary: "Many notifications could not be delivered."
             runbook: docs/operating/alerts.md#martillodeadletters
+        - alert: MartilloSiteWebhookLate
+          expr: |-
+            max by (namespace) (martillo_site_webhook_oldest_event_seconds) > 600
+          labels:
+            severity: warning
+          annotations:
+            summary: "An event has waited ten minutes for a webhook of the site."
+            runbook: docs/operating/alerts.md#martillositewebhooklate
         - alert: MartilloOrdersWaiting
           expr: |-
             max by (namespace, service) (martillo_after_sale_queue_age_seconds) > 120

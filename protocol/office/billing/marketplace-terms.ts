@@ -10,6 +10,9 @@ export const vouchedOrigin = 'vouched'
 /** Webhooks of a marketplace's site. */
 export const siteWebhooksMax = 8
 
+/** Sales whose events wait for a failed one, for each webhook of the site. With more, the events of other sales wait too. */
+export const stuckSalesMax = 500
+
 /** What an entry of the register of consignors says about a seller. */
 export function describeEntry(
   entry: { readonly inMarketplace?: true; readonly origin: string } | undefined,

@@ -118,7 +118,7 @@ const moneyEvent = z.object({
 })
 export type MoneyEvent = z.output<typeof moneyEvent>
 
-export const lotEventKinds = ['sold', 'unsold', 'outbid'] as const
+export const lotEventKinds = ['sold', 'unsold', 'outbid', 'offer_declined', 'offer_expired'] as const
 
 interface LotFacts {
   /** The same in every delivery. */
@@ -143,6 +143,16 @@ export type LotEvent = LotFacts &
     | ({ readonly kind: 'sold'; readonly quantity: number } & SaleFacts)
     | { readonly kind: 'unsold'; readonly reason: 'passed' | 'cancelled' }
     | ({ readonly kind: 'unsold'; readonly reason: 'undone' } & SaleFacts)
+    | {
+        readonly kind: 'offer_declined' | 'offer_expired'
+        readonly offerId: string
+        /** The user to whom the lot was offered. */
+        readonly bidderId: SubjectId
+        /** The offer's price, without charges. */
+        readonly price: Amount
+        readonly currency: string
+        readonly quantity: number
+      }
     | {
         readonly kind: 'outbid'
         readonly bidderId: SubjectId
@@ -169,6 +179,15 @@ export const siteEventKinds = z
 export const moneyEventsBody = z.object({ events: z.array(moneyEvent), next: z.string(), isEnd: z.boolean() })
 export type MoneyEventsBody = z.output<typeof moneyEventsBody>
 
+const stuckEvent = z.object({
+  eventId: z.string().describe('Send it as `skip`, with the webhook’s `url`, to give up on this event'),
+  kind: z.string(),
+  saleId: z.string().describe('The sale, or the standalone auction, whose later events wait'),
+  at: instantMs.describe('When the event happened'),
+  failures: count,
+  lastError: z.string(),
+})
+
 export const siteWebhookBody = z.object({
   id: z.string(),
   url: z.string(),
@@ -179,6 +198,10 @@ export const siteWebhookBody = z.object({
     .describe('Signs each delivery. Only in the response that adds the webhook'),
   failures: count.describe('The attempts that have failed in a row'),
   lastError: z.string().exactOptional(),
+  stuck: z
+    .array(stuckEvent)
+    .exactOptional()
+    .describe('The events that have failed and are being retried, oldest first'),
 })
 export type SiteWebhookBody = z.output<typeof siteWebhookBody>
 export const siteWebhooksBody = z.object({ webhooks: z.array(siteWebhookBody) })

@@ -53,6 +53,8 @@ export interface Notifications {
   readonly demoInbox?: { list(): DemoMail[] } | undefined
   /** Returns `undefined` unless another member delivers the e-mail. */
   readMailElsewhere?(): MailProgress | undefined
+  /** The dead letters in a queue, which hides some from a visit. Resolves with `undefined` if the queue does not tell. */
+  countQueuedLetters?(): Promise<number | undefined>
   visitDeadLetters(decide: (letter: Letter) => 'keep' | 'drop' | 'retry'): AsyncIterable<{
     readonly letter: Letter
     readonly became: DeadLetterSettledBody['outcome'] | 'kept'
@@ -95,7 +97,11 @@ export function notificationHandlers(notifications: Notifications | undefined) {
           const { atMs, id, kind, reason, recipient } = letter
           letters.push({ id, kind, recipient, reason, at: atMs })
         }
-        return jsonAnswer(200, { letters, more: false })
+
+        const queued = notifications?.countQueuedLetters ? await notifications.countQueuedLetters() : 0
+        // Without a count, any listed letter may hide later ones of its buyer.
+        const more = queued === undefined ? letters.length > 0 : queued > letters.length
+        return jsonAnswer(200, { letters, more })
       }),
     settleDeadLetter: (_call, { action, id }) =>
       alone(async () => {

@@ -1,6 +1,8 @@
 import { groupBy, uniqBy } from 'es-toolkit'
 import { expect, test } from 'vitest'
 import { systemClock } from '../../../lib/runtime/clock.ts'
+import { createLogger } from '../../../lib/runtime/logger.ts'
+import { createMetrics } from '../../../lib/runtime/metrics.ts'
 import type { InvoiceBody } from '../../../protocol/office/billing/invoices.ts'
 import type { MoneyEvent } from '../../../protocol/office/billing/marketplace.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
@@ -146,10 +148,13 @@ test('SELLER4 two servers deliver each event in the order of its sale, although 
     cluster,
     sitePoster,
     clock: systemClock,
+    logger: createLogger({ level: 'error', role: 'server', destination: process.stderr }),
     config: { invoiceRecipientDays: 1 },
     fault: (error: unknown) => void faults.push(error),
   }
-  const jobs = [new SiteWebhookJob(context), new SiteWebhookJob(context)]
+  const jobs = [1, 2].map(
+    () => new SiteWebhookJob({ ...context, registry: createMetrics({ withProcess: false }) }),
+  )
   try {
     for (const job of jobs) job.start()
     // The server that retries may repeat events of other sales, which were in flight during the failure.

@@ -36,6 +36,7 @@ import { isVouched } from '../directory/seller-standings.ts'
 import { readSellerEntries } from './entries.ts'
 import { readMoneyPage } from './money-events.ts'
 import { readFee, saveFee, saveSeller } from './sellers.ts'
+import { listStuckEvents, skipEvent } from './site-backlog.ts'
 import { alignLotFeeds, readSiteWebhooks, type SiteWebhook } from './site-events.ts'
 import type { SitePoster } from './site-webhooks.ts'
 import { endGuestLinks, reviewSellers } from './vouching.ts'
@@ -55,13 +56,20 @@ interface Context extends Pick<Issuer, 'config'> {
 /** Every stream that spans all groups has the same positions. */
 const spanGroups = ({ groups }: Cluster): Stream => ({ kind: 'sales', key: '', groups })
 
-const describeWebhook = ({ failures, id, kinds, lastError, url }: SiteWebhook): SiteWebhookBody => ({
-  id,
-  url,
-  ...(kinds && { kinds: [...kinds] as SiteEvent['kind'][] }),
-  failures,
-  ...(lastError && { lastError }),
-})
+function describeWebhook(webhook: SiteWebhook): SiteWebhookBody {
+  const { failures, id, kinds, url } = webhook
+  const stuck = listStuckEvents(webhook)
+  const lastError = webhook.lastError ?? stuck.at(-1)?.lastError
+  return {
+    id,
+    url,
+    ...(kinds && { kinds: [...kinds] as SiteEvent['kind'][] }),
+    // A monitor that watches this count must also notice an event that fails while others get through.
+    failures: Math.max(failures, ...stuck.map((one) => one.failures)),
+    ...(lastError && { lastError }),
+    ...(stuck.length > 0 && { stuck }),
+  }
+}
 
 async function change(save: () => Promise<Reply>, body: object): Promise<HttpAnswer> {
   const reply = await save()
@@ -191,12 +199,15 @@ async function readMoneyEvents(
 async function addWebhook(
   { sitePoster }: Context,
   call: Call,
-  wanted: HttpBodyOf<'addSiteWebhook'>,
+  { skip, ...wanted }: HttpBodyOf<'addSiteWebhook'>,
 ): Promise<HttpAnswer> {
   const { cluster } = call
   if (sitePoster === undefined) return problemAnswer('not_found', { detail: 'this server sends no webhooks' })
   const fault = sitePoster.findFault(wanted.url)
   if (fault !== undefined) return invalid(`url cannot be used: ${fault}`)
+
+  const refusal = skip === undefined ? undefined : await skipStuckEvent(cluster, wanted.url, skip)
+  if (refusal !== undefined) return refusal
 
   for (let attempt = 0; attempt < saveAttempts; attempt++) {
     // A site may add its webhook at every start, and must not get each event several times.
@@ -216,7 +227,32 @@ async function addWebhook(
         details: { limit_exceeded: `a site can have ${siteWebhooksMax} webhooks` },
       })
   }
-  return problemAnswer('overloaded', { detail: 'another request is changing this webhook: try again' })
+  return refuseBusyWebhook()
+}
+
+const refuseBusyWebhook = (): HttpAnswer =>
+  problemAnswer('overloaded', { detail: 'another request is changing this webhook: try again' })
+
+/** Resolves with the response that refuses it, if any. */
+async function skipStuckEvent(
+  cluster: Cluster,
+  url: string,
+  eventId: string,
+): Promise<HttpAnswer | undefined> {
+  for (let attempt = 0; attempt < saveAttempts; attempt++) {
+    const known = (await readSiteWebhooks(cluster)).find((one) => one.url === url)
+    const skipped = known && skipEvent(known, eventId)
+    if (skipped === undefined)
+      return problemAnswer('not_found', {
+        detail: 'this event is not stuck at this address, or not any more: see GET /marketplace/webhooks',
+      })
+
+    const webhook = { ...skipped, version: skipped.version + 1 }
+    const reply = await cluster.propose(firstGroup(cluster), { type: 'save_site_webhook', webhook })
+    if (reply.ok) return undefined
+    if (reply.code !== 'state_changed') return rejectionAnswer(reply)
+  }
+  return refuseBusyWebhook()
 }
 
 /** The webhook starts after the latest event of each group. */

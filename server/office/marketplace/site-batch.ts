@@ -4,8 +4,6 @@
  * Source: docs/internals/spec.md SELLER4.
  */
 import type { SiteEvent } from '../../../protocol/office/billing/marketplace.ts'
-import { bookIdOfAuction } from '../../../state-cluster/index.ts'
-import type { SitePage } from './site-events.ts'
 
 export interface PostOptions {
   /** The most posts in flight. */
@@ -13,60 +11,43 @@ export interface PostOptions {
   /** Asked after each post, before the next one starts. */
   readonly hasTime: () => boolean
   /** Resolves with the reason for a failure, or with `undefined`. */
-  readonly post: (event: SiteEvent) => Promise<string | undefined>
+  readonly post: (event: SiteEvent, saleId: string) => Promise<string | undefined>
 }
 
-/** An auction outside a sale counts as a sale of its own. */
-const findSaleId = (event: SiteEvent): string =>
-  'bookId' in event ? event.bookId : bookIdOfAuction(event.auctionId)
+export interface BatchResult {
+  readonly deliveredIds: ReadonlySet<string>
+  /** Why an event failed, by its sale. */
+  readonly errors: ReadonlyMap<string, string>
+}
 
-export class SiteBatch {
-  /** The ids of this batch's events that the receiver has taken. */
-  readonly deliveredIds: Set<string>
-  readonly #pages: readonly SitePage[]
-  readonly #events: readonly SiteEvent[]
+/**
+ * Posts until the batch is done or the time is up. A failure ends its sale's part of the batch, and takes one from the
+ * concurrency, so a receiver that is down gets no more than `concurrency` requests.
+ */
+export async function postBatch(
+  events: readonly { readonly event: SiteEvent; readonly saleId: string }[],
+  { concurrency, hasTime, post }: PostOptions,
+): Promise<BatchResult> {
+  const waiting = [...events]
+  const busySaleIds = new Set<string>()
+  const deliveredIds = new Set<string>()
+  const errors = new Map<string, string>()
 
-  /** `pages` has one page for each group. The events with `deliveredIds` are not posted again. */
-  constructor(pages: readonly SitePage[], deliveredIds: ReadonlySet<string>) {
-    this.#pages = pages
-    this.#events = pages.flatMap(({ events }) => events.map(({ event }) => event))
-    this.deliveredIds = new Set(this.#events.map(({ id }) => id).filter((id) => deliveredIds.has(id)))
+  async function work(): Promise<void> {
+    do {
+      const next = waiting.find(({ saleId }) => !busySaleIds.has(saleId) && !errors.has(saleId))
+      if (next === undefined) return
+      waiting.splice(waiting.indexOf(next), 1)
+
+      const { event, saleId } = next
+      busySaleIds.add(saleId)
+      const error = await post(event, saleId)
+      busySaleIds.delete(saleId)
+      if (error !== undefined) return void errors.set(saleId, error)
+      deliveredIds.add(event.id)
+    } while (hasTime())
   }
 
-  get isDone(): boolean {
-    return this.#events.every(({ id }) => this.deliveredIds.has(id))
-  }
-
-  /** For each group, the position up to which every event is delivered. */
-  get positions(): number[] {
-    return this.#pages.map(({ events, next }) => {
-      const waiting = events.find(({ event }) => !this.deliveredIds.has(event.id))
-      return waiting === undefined ? next : waiting.position - 1
-    })
-  }
-
-  /** Posts until the batch is done, the time is up, or a post fails. Resolves with the reason for the first failure. */
-  async post({ concurrency, hasTime, post }: PostOptions): Promise<string | undefined> {
-    const waiting = this.#events
-      .filter(({ id }) => !this.deliveredIds.has(id))
-      .map((event) => ({ event, saleId: findSaleId(event) }))
-    const busySaleIds = new Set<string>()
-    let firstError: string | undefined
-
-    const work = async (): Promise<void> => {
-      do {
-        const next = waiting.find(({ saleId }) => !busySaleIds.has(saleId))
-        if (next === undefined) return
-        waiting.splice(waiting.indexOf(next), 1)
-
-        busySaleIds.add(next.saleId)
-        const error = await post(next.event)
-        busySaleIds.delete(next.saleId)
-        if (error === undefined) this.deliveredIds.add(next.event.id)
-        firstError ??= error
-      } while (firstError === undefined && hasTime())
-    }
-    await Promise.all(Array.from({ length: concurrency }, work))
-    return firstError
-  }
+  await Promise.all(Array.from({ length: concurrency }, work))
+  return { deliveredIds, errors }
 }

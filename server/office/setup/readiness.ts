@@ -20,6 +20,7 @@ import type { Notifications } from '../../engine/jobs/notification-routes.ts'
 import type { UpgradeWait } from '../../engine/server-options.ts'
 import type { OrderHealthSource } from '../after-sale/health.ts'
 import { readMailProgress } from '../mail/progress.ts'
+import { measureWaitMs } from '../marketplace/site-backlog.ts'
 import type { EmailSignIn } from '../people/sign-in/email-sign-in.ts'
 import { forecastTexts } from '../texts/forecast.ts'
 import { findTextProblem } from '../texts/problem.ts'
@@ -55,6 +56,8 @@ export interface ReadinessContext extends Pick<BackupContext, 'clock' | 'drill' 
 
 const gibibyte = 2 ** 30
 const clockToleranceMs = 5_000
+/** Twice the longest backoff, so that a restart of the site raises no alarm. */
+const siteEventLateMs = 600_000
 
 /** Every result, by code. `{}` stands for its detail. */
 const results = {
@@ -139,6 +142,12 @@ const results = {
   services_starting: ['after-sale', 'warning', 'not ready yet'],
   services_down: ['after-sale', 'fault', 'not working: {}. Check the process and its database'],
   services_waiting: ['after-sale', 'fault', 'orders wait for a provider: {}. The calls are retried'],
+  site_webhooks_current: ['site webhooks', 'well', 'no event is overdue'],
+  site_webhooks_late: [
+    'site webhooks',
+    'fault',
+    "an event has waited {} minutes for your site. The office's Marketplace page shows why, and can skip it",
+  ],
   parked_none: ['parked', 'well', 'no order is parked'],
   parked_unknown: ['parked', 'warning', 'parked orders cannot be counted while a service is down'],
   parked_orders: [
@@ -176,10 +185,28 @@ export function createReadinessCheck(context: ReadinessContext): () => Promise<R
       checkDiskSpace(context.config.dataDir, context.readFreeBytes),
       ...checkUpgrade(context.readUpgradeWait?.()),
       ...orders,
+      ...(await checkSiteWebhooks(context, auctionTime).catch(omitWithoutCluster)),
       ...(context.outside?.list() ?? []).map(checkOutsideService),
     ]
     return { checks, auctionTime }
   }
+}
+
+/** A deployment without a webhook of its site has no such check. */
+async function checkSiteWebhooks(
+  { cluster }: ReadinessContext,
+  auctionTimeMs: number,
+): Promise<ReadinessCheck[]> {
+  const webhooks = await cluster.read(reads.siteWebhooks, {})
+  if (webhooks.length === 0) return []
+
+  const waitMs = measureWaitMs(webhooks, auctionTimeMs)
+  const isLate = waitMs >= siteEventLateMs
+  return [
+    isLate
+      ? report('site_webhooks_late', String(Math.floor(waitMs / 60_000)))
+      : report('site_webhooks_current'),
+  ]
 }
 
 function checkCertificate({ clock, config, readRenewalProblem }: ReadinessContext): ReadinessCheck {

@@ -407,7 +407,7 @@ class Api:
         return cast("models.SecondChance", await self._house.request("GET", path_of("purchases", id, "second-chance"), result="json"))
 
     async def make_offer(self, id: str, body: models.MakeOfferRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.PurchaseOfferBody:
-        """Offers an unsold or unpaid lot to one bidder."""
+        """Offers an unsold or unpaid lot to one bidder, who answers with answerPurchaseOffer."""
         return cast("models.PurchaseOfferBody", await self._house.request("POST", path_of("auctions", id, "offers"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def sell_second(self, id: str, body: models.SellSecondRequest | None = None, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.PurchaseOfferBody:
@@ -435,7 +435,7 @@ class Api:
         return cast("models.PurchaseOffersBody", await self._house.request("GET", path_of("buyers", id, "offers"), result="json"))
 
     async def answer_purchase_offer(self, id: str, body: models.AnswerPurchaseOfferRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.PurchaseOfferBody:
-        """Accepts or declines an offer."""
+        """Accepts or declines an offer of makeOffer or sellSecond."""
         return cast("models.PurchaseOfferBody", await self._house.request("POST", path_of("offers", id, "answer"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def withdraw_offer(self, id: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.PurchaseOfferBody:
@@ -491,11 +491,11 @@ class Api:
         return cast("models.ReadMoneyEventsResponse", await self._house.request("GET", path_of("marketplace", "events"), result="json", query={"after": after, "waitMs": wait_ms}))
 
     async def list_site_webhooks(self) -> models.ListSiteWebhooksResponse:
-        """Lists the site's webhooks and their failures."""
+        """Lists the site's webhooks with their failures and stuck events."""
         return cast("models.ListSiteWebhooksResponse", await self._house.request("GET", path_of("marketplace", "webhooks"), result="json"))
 
     async def add_site_webhook(self, body: models.AddSiteWebhookRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.AddSiteWebhookResponse:
-        """Adds a webhook that gets later events of money or of lots, signed and in order within a sale."""
+        """Adds a webhook that gets later events of money or of lots, signed and in order within a sale. With skip, gives up on a stuck event."""
         return cast("models.AddSiteWebhookResponse", await self._house.request("POST", path_of("marketplace", "webhooks"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def remove_site_webhook(self, webhook_id: str, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.ListSiteWebhooksResponse:
@@ -1115,11 +1115,11 @@ class Api:
         return cast("models.OrderTotalsBody", await self._house.request("GET", path_of("after-sale", "totals"), result="json", query={"from": from_, "to": to}))
 
     async def list_offers(self, *, limit: int | None = None) -> models.OffersBody:
-        """The caller's second-chance offers, the latest first."""
+        """Needs --after-sale: the second-chance offers that its services made to the caller. listBuyerOffers lists those of makeOffer."""
         return cast("models.OffersBody", await self._house.request("GET", path_of("after-sale", "offers"), result="json", query={"limit": limit}))
 
     async def answer_offer(self, id: str, body: models.AnswerOfferRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.OfferBody:
-        """Accepts or declines an open offer. Any other offer is returned unchanged, so check status."""
+        """Needs --after-sale: accepts or declines an open offer of its services, and returns any other unchanged. answerPurchaseOffer answers those of makeOffer."""
         return cast("models.OfferBody", await self._house.request("POST", path_of("after-sale", "offers", id, "answer"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def export_sale_accounts(self, id: str, *, format: Literal['csv', 'journal', 'xlsx'] | None = None, account_names: Literal['ids', 'readable'] | None = None) -> bytes:

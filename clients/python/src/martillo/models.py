@@ -1967,13 +1967,23 @@ ReadMoneyEventsResponse = TypedDict("ReadMoneyEventsResponse", {
     "isEnd": bool,
 })
 
+_AddSiteWebhookResponse_stuck = TypedDict("_AddSiteWebhookResponse_stuck", {
+    "eventId": str,
+    "kind": str,
+    "saleId": str,
+    "at": int,
+    "failures": int,
+    "lastError": str,
+})
+
 AddSiteWebhookResponse = TypedDict("AddSiteWebhookResponse", {
     "id": str,
     "url": str,
-    "kinds": NotRequired[list[Literal['sold', 'unsold', 'outbid', 'purchase_recorded', 'purchase_voided', 'invoice_issued', 'invoice_credited', 'payment_recorded', 'payment_undone', 'refund_recorded', 'refund_undone', 'payout_recorded', 'payout_undone', 'repayment_recorded', 'repayment_undone']]],
+    "kinds": NotRequired[list[Literal['sold', 'unsold', 'outbid', 'offer_declined', 'offer_expired', 'purchase_recorded', 'purchase_voided', 'invoice_issued', 'invoice_credited', 'payment_recorded', 'payment_undone', 'refund_recorded', 'refund_undone', 'payout_recorded', 'payout_undone', 'repayment_recorded', 'repayment_undone']]],
     "secret": NotRequired[str],
     "failures": int,
     "lastError": NotRequired[str],
+    "stuck": NotRequired[list[_AddSiteWebhookResponse_stuck]],
     "ignoredFields": NotRequired[list[str]],
 })
 
@@ -1983,7 +1993,8 @@ ListSiteWebhooksResponse = TypedDict("ListSiteWebhooksResponse", {
 
 AddSiteWebhookRequest = TypedDict("AddSiteWebhookRequest", {
     "url": str,
-    "kinds": NotRequired[list[Literal['sold', 'unsold', 'outbid', 'purchase_recorded', 'purchase_voided', 'invoice_issued', 'invoice_credited', 'payment_recorded', 'payment_undone', 'refund_recorded', 'refund_undone', 'payout_recorded', 'payout_undone', 'repayment_recorded', 'repayment_undone']]],
+    "kinds": NotRequired[list[Literal['sold', 'unsold', 'outbid', 'offer_declined', 'offer_expired', 'purchase_recorded', 'purchase_voided', 'invoice_issued', 'invoice_credited', 'payment_recorded', 'payment_undone', 'refund_recorded', 'refund_undone', 'payout_recorded', 'payout_undone', 'repayment_recorded', 'repayment_undone']]],
+    "skip": NotRequired[str],
 })
 
 ConsignorBody = TypedDict("ConsignorBody", {
@@ -4115,6 +4126,7 @@ ListSaleStaffResponse = TypedDict("ListSaleStaffResponse", {
 
 SetSaleStaffRequest = TypedDict("SetSaleStaffRequest", {
     "jobs": list[Literal['manager', 'clerk', 'cashier', 'door', 'cataloguer']],
+    "asId": NotRequired[bool],
     "dryRun": NotRequired[bool],
 })
 
@@ -5262,7 +5274,7 @@ RotateEndpointRequest = TypedDict("RotateEndpointRequest", {
 
 IssueTokenRequest = TypedDict("IssueTokenRequest", {
     "subject": str,
-    "roles": list[Literal['bidder', 'seller', 'operator', 'reader', 'auditor', 'bookkeeper']],
+    "roles": list[Literal['bidder', 'seller', 'operator', 'reader', 'auditor', 'bookkeeper', 'backend']],
     "name": NotRequired[str],
     "ttlSeconds": NotRequired[int],
     "houseId": NotRequired[bool],
@@ -5272,7 +5284,7 @@ IssueTokenRequest = TypedDict("IssueTokenRequest", {
 TokenIssued = TypedDict("TokenIssued", {
     "token": str,
     "subject": str,
-    "roles": list[Literal['bidder', 'seller', 'operator', 'reader', 'auditor', 'bookkeeper']],
+    "roles": list[Literal['bidder', 'seller', 'operator', 'reader', 'auditor', 'bookkeeper', 'backend']],
     "expiresAt": int,
     "ignoredFields": NotRequired[list[str]],
 })
@@ -5286,6 +5298,7 @@ RevokeTokensRequest = TypedDict("RevokeTokensRequest", {
     "issuedUntil": NotRequired[int],
     "reason": NotRequired[str],
     "asId": NotRequired[bool],
+    "matchedBy": NotRequired[str],
     "dryRun": NotRequired[bool],
 })
 
@@ -5954,7 +5967,7 @@ InviteMemberResponse = TypedDict("InviteMemberResponse", {
 })
 
 _ShowReadinessResponse_checks = TypedDict("_ShowReadinessResponse_checks", {
-    "name": Literal['address', 'certificate', 'mail', 'Stripe', 'backup', 'clock', 'disk space', 'texts', 'after-sale', 'parked', 'upgrade', 'queue', 'pictures', 'identity provider', 'webhooks', 'log collector', 'trace collector', 'log peers', 'backup download', 'reports'],
+    "name": Literal['address', 'certificate', 'mail', 'Stripe', 'backup', 'clock', 'disk space', 'texts', 'after-sale', 'parked', 'upgrade', 'site webhooks', 'queue', 'pictures', 'identity provider', 'webhooks', 'log collector', 'trace collector', 'log peers', 'backup download', 'reports'],
     "state": Literal['well', 'warning', 'fault'],
     "code": str,
     "text": str,

@@ -21,6 +21,7 @@ import { SalePermissions } from '../../staff/permissions.tsx'
 import { Table } from '../../staff/table.tsx'
 import { readPercent } from '../../staff/typed-values.ts'
 import { StatementDialog } from '../settlement/statement-dialog.tsx'
+import { StuckEvents } from './stuck-events.tsx'
 import { Vouching } from './vouching.tsx'
 
 export function MarketplacePage(): JSX.Element {
@@ -223,6 +224,7 @@ function SiteWebhooks(): JSX.Element {
           />
         )}
       </Loaded>
+      <StuckEvents webhooks={list.data?.webhooks ?? []} />
       {secret.value && (
         <CopyField
           label={t`Signing secret`}

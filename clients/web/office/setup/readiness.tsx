@@ -27,6 +27,7 @@ const names: Readonly<Record<ReadinessCheck['name'], string>> = {
   'after-sale': t`After-sale services`,
   parked: t`Parked orders`,
   upgrade: t`Upgrade`,
+  'site webhooks': t`Webhooks of your site`,
   queue: t`Notification queue`,
   pictures: t`Picture bucket`,
   'identity provider': t`Identity provider`,
@@ -105,6 +106,9 @@ const sentences: Readonly<Record<string, (detail: string) => string>> = {
   log_peers_failing: describeLastCall,
   backup_download_failing: describeLastCall,
   reports_failing: describeLastCall,
+  site_webhooks_current: () => t`No event is overdue.`,
+  site_webhooks_late: (minutes) =>
+    t`An event has waited ${minutes} minutes for your site. The Marketplace page shows why.`,
   parked_none: () => t`No order is parked.`,
   parked_unknown: () => t`Parked orders cannot be counted while a service is down.`,
   parked_orders: (count) => t`Parked orders, which wait for a person: ${count}.`,
