@@ -11,6 +11,8 @@ const queue = { countWaiting: () => 0 }
 async function readChecks(parts: object) {
   const { body } = await readinessHandlers({
     clock: systemClock,
+    // The site has no webhooks.
+    cluster: { read: async () => [] },
     config: { dataDir: tmpdir() },
     mailLinks: { baseUrl: 'https://gala.example' },
     readAuctionTime: () => systemClock.nowMs(),
