@@ -3,6 +3,7 @@
  *
  * Source: docs/reference/protocol.md, "HTTP".
  */
+
 import { z } from 'zod'
 import * as limits from '../limits.ts'
 import { privateFields } from '../sales/sale-terms.ts'
@@ -22,41 +23,64 @@ import {
   tags,
   timestampMs,
 } from '../values/fields.ts'
+import { givenItem } from './item.ts'
 import { detailsFault } from './lot-details.ts'
 
 const itemError = `must be JSON of at most ${limits.itemLengthMax} characters`
 
-const item = z
-  .json()
-  .refine((given) => JSON.stringify(given).length <= limits.itemLengthMax, { error: itemError })
+const item = givenItem.refine((given) => JSON.stringify(given).length <= limits.itemLengthMax, {
+  error: itemError,
+})
 
 /** The terms of a new auction. */
 export const auctionTerms = {
-  title: line(limits.titleLengthMax),
-  tags: tags(limits.tagsPerAuctionMax).default([]),
-  openingBid: amount,
-  currency: currency.exactOptional(),
-  durationMs,
-  opensAt: timestampMs.exactOptional(),
-  reserve: amount.exactOptional(),
+  title: line(limits.titleLengthMax).describe('One line that names what is sold'),
+  tags: tags(limits.tagsPerAuctionMax)
+    .default([])
+    .describe("Words by which lists and buyers' interests find the auction. They are stored in lower case"),
+  openingBid: amount.describe('The price at which bidding starts, in minor units such as cents'),
+  currency: currency
+    .exactOptional()
+    .describe("An ISO 4217 code. Default: the sale's currency, or else the organisation's"),
+  durationMs: durationMs.describe('The time from the opening to the close, in milliseconds'),
+  opensAt: timestampMs
+    .exactOptional()
+    .describe('When bidding opens, in epoch milliseconds. Without it, a single item opens immediately'),
+  reserve: amount
+    .exactOptional()
+    .describe('The price that bidding must reach for a sale, in minor units. Bidders never see the amount'),
   reserveVisibility: z
     .enum(['status', 'hidden'], { error: 'must be status or hidden' })
     .exactOptional()
     .describe(
       '`status` shows everyone that there is a reserve and whether it is met; `hidden` shows nothing',
     ),
-  buyNow: amount.exactOptional(),
-  increments: increments.exactOptional(),
+  buyNow: amount
+    .exactOptional()
+    .describe('A price at which a bidder can buy immediately and end the auction, in minor units'),
+  increments: increments
+    .exactOptional()
+    .describe(
+      'The smallest raise (`step`) from each price (`from`) upwards. Default: a table that suits the currency',
+    ),
   bidsOnLadder: z
     .boolean({ error: 'must be true or false' })
     .exactOptional()
     .describe(
       'Prices must fall on the steps of the increment table; a maximum between two steps is rounded down',
     ),
-  softClose: softClose.exactOptional(),
+  softClose: softClose
+    .exactOptional()
+    .describe(
+      'A bid in the last `windowMs` moves the close to `extensionMs` after that bid, at most `limit` times. A single item has no soft close unless you set this',
+    ),
   format: line(40).exactOptional().describe('The auction format. Default: `english`'),
   formatTerms: formatTerms.exactOptional().describe('Format-specific terms (`formats.ts`)'),
-  item: item.exactOptional(),
+  item: item
+    .exactOptional()
+    .describe(
+      'Text, or an object with `description`, `images`, `provenance`, `estimate` and facts of your own. A malformed member is stored, and named in `ignoredFields`',
+    ),
   private: privateFields.exactOptional(),
 }
 
@@ -68,7 +92,11 @@ const itemOfLot = item.superRefine((given, context) => {
 
 /** The additional terms of a lot. */
 export const lotTerms = {
-  item: itemOfLot.exactOptional(),
+  item: itemOfLot
+    .exactOptional()
+    .describe(
+      'Text, or an object with `description`, `images`, `provenance`, `estimate` and facts of your own',
+    ),
   section: sectionId.exactOptional().describe('The section that gives the lot its mode and times'),
   lotFee: amount.exactOptional().describe("Fee that the lot's buyer pays instead of the sale's fee per lot"),
   chargeClass: className

@@ -5,6 +5,7 @@
  * `bidder-1`) that are stable within an auction. `you` is added only for the bidder who receives the view.
  * Source: docs/reference/protocol.md, "Auction view".
  */
+
 import { z } from 'zod'
 import {
   amount,
@@ -22,6 +23,7 @@ import {
   unitPrice,
 } from '../values/fields.ts'
 import { auctionStatuses } from './auction-statuses.ts'
+import { storedItem } from './item.ts'
 
 export const auctionStatus = z.enum(auctionStatuses, {
   error: `must be one of ${auctionStatuses.join(', ')}`,
@@ -117,7 +119,7 @@ export const auctionView = z.strictObject({
   id: auctionId,
   title: z.string(),
   tags: z.array(z.string()),
-  item: z.json().describe("The seller's description of the item: any JSON value"),
+  item: storedItem,
   format: z.string(),
   currency,
   status: auctionStatus,

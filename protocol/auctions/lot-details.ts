@@ -126,6 +126,12 @@ export function detailsFault(item: unknown): string | undefined {
   return undefined
 }
 
+/** Names the known members of an `item` that are malformed, and that pages therefore cannot show as such. */
+export function listMalformedDetails(item: unknown): readonly string[] {
+  if (!isObject(item)) return []
+  return names.filter((name) => (item[name] ?? null) !== null && faults[name](item[name]) !== undefined)
+}
+
 /** Extracts the well-formed details from an `item`. An auction that is not a lot may have any JSON there. */
 export function detailsOf(item: unknown): LotDetails {
   if (isText(item)) return { description: item }

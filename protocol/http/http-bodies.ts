@@ -9,6 +9,7 @@
 import { z } from 'zod'
 import { auctionTerms, lotTerms, termsChanges, version } from '../auctions/auction-terms.ts'
 import { buyerChanges, interestNotices } from '../auctions/buyers.ts'
+import { listMalformedDetails } from '../auctions/lot-details.ts'
 import { notificationKind, notificationKinds } from '../auctions/notifications.ts'
 import { batchRequest, marketBodies, orderRequests } from '../exchange/exchange.ts'
 import * as limits from '../limits.ts'
@@ -66,7 +67,7 @@ import {
 } from '../values/fields.ts'
 import { asId, matchOnly } from '../values/named-person.ts'
 import { isVisibleText, withoutLayout } from '../values/visible-text.ts'
-import { findIgnoredFields } from './ignored-fields.ts'
+import { fieldsMax, findIgnoredFields } from './ignored-fields.ts'
 import type { ProblemCode } from './problems.ts'
 
 const endpointError = `must be an http or https address of up to ${limits.endpointLengthMax} characters`
@@ -494,6 +495,12 @@ export function readHttpBody<Name extends HttpBodyName>(name: Name, text: string
   return checkHttpBody(name, value as Fields)
 }
 
+/** A single item may hold any JSON, so its malformed pictures or estimate are reported instead of refused. */
+function listUnusableMembers(name: HttpBodyName, fields: Fields): readonly string[] {
+  if (name !== 'createAuction' && name !== 'editAuction') return []
+  return listMalformedDetails(fields['item']).map((member) => `item.${member}`)
+}
+
 /** Like `readHttpBody`, for an object that is already parsed. Its depth must be limited. */
 export function checkHttpBody<Name extends HttpBodyName>(name: Name, value: Fields): HttpBodyRead<Name> {
   const { fields, clash } = withoutAliases(name, withoutNulls(name, value))
@@ -501,8 +508,9 @@ export function checkHttpBody<Name extends HttpBodyName>(name: Name, value: Fiel
   const schema = httpBodies[name] as unknown as z.ZodType<HttpBodyOf<Name>>
   const read = schema.safeParse(fields)
   if (read.success) {
-    const ignoredFields = findIgnoredFields(fields, read.data)
-    return { ok: true, body: read.data, ...(ignoredFields !== undefined && { ignoredFields }) }
+    const unknown = findIgnoredFields(fields, read.data) ?? []
+    const ignoredFields = [...unknown, ...listUnusableMembers(name, fields)].slice(0, fieldsMax)
+    return { ok: true, body: read.data, ...(ignoredFields.length > 0 && { ignoredFields }) }
   }
   const { field, message } = firstFault(read.error)
   const isAmountAlone = field === 'amount' && typeof fields['amount'] === 'number'

@@ -89,7 +89,7 @@ export const auctionOperations = {
   createAuction: {
     method: 'POST',
     path: '/auctions',
-    summary: 'Creates an auction',
+    summary: 'Creates an auction. It has no soft close unless you send `softClose`',
     allow: sellers,
     resource: 'none',
     permission: 'sales.create',

@@ -1,11 +1,11 @@
 /** Operations of a marketplace. Source: docs/guides/marketplace.md; docs/internals/spec.md SELLER1 to SELLER4. */
 import {
+  addedSiteWebhookBody,
   moneyEventsBody,
   platformFeeBody,
   sellerBody,
   sellerStatementsBody,
   sellersBody,
-  siteWebhookBody,
   siteWebhooksBody,
 } from '../office/billing/marketplace.ts'
 import { byDispatcher, outsideSales, plain } from './effects.ts'
@@ -90,7 +90,7 @@ export const marketplaceOperations = {
       'Adds a webhook that gets later events of money or of lots, signed and in order within a sale. With `skip`, gives up on a stuck event',
     body: 'addSiteWebhook',
     status: 201,
-    answer: siteWebhookBody,
+    answer: addedSiteWebhookBody,
     audit: byDispatcher(outsideSales, { ...plain, record: 'response.id', reason: 'body.skip' }),
   },
   removeSiteWebhook: {

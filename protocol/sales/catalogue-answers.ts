@@ -3,8 +3,10 @@
  *
  * Source: docs/reference/protocol.md, "Sales".
  */
+
 import { z } from 'zod'
 import { auctionStatus } from '../auctions/auction-view.ts'
+import { storedItem } from '../auctions/item.ts'
 import { nextPage } from '../http/http-answers.ts'
 import {
   amount,
@@ -37,7 +39,7 @@ export const staffTermsBody = z.strictObject({
   softClose: softClose.exactOptional(),
   format: z.string(),
   formatTerms: formatTerms.exactOptional(),
-  item: z.json().exactOptional(),
+  item: storedItem.exactOptional(),
   section: z.string().exactOptional(),
   chargeClass: z.string().exactOptional(),
   closingGroup: z.string().exactOptional(),

@@ -27,7 +27,8 @@ function formatLiteral(value: unknown): string {
   return value === null ? 'None' : nameOf(String(value))
 }
 
-const joinUnion = (types: readonly string[]): string => [...new Set(types)].join(' | ')
+const joinUnion = (types: readonly string[]): string =>
+  types.includes('Any') ? 'Any' : [...new Set(types)].join(' | ')
 
 export class PythonTypes {
   readonly #components: Readonly<Record<string, Schema>>

@@ -140,7 +140,7 @@ interface SaleFacts {
 /** What a site's webhook learns about a lot. A correction undoes one sale and makes another. */
 export type LotEvent = LotFacts &
   (
-    | ({ readonly kind: 'sold'; readonly quantity: number } & SaleFacts)
+    | ({ readonly kind: 'sold'; readonly quantity: number; readonly purchaseId: string } & SaleFacts)
     | { readonly kind: 'unsold'; readonly reason: 'passed' | 'cancelled' }
     | ({ readonly kind: 'unsold'; readonly reason: 'undone' } & SaleFacts)
     | {
@@ -192,10 +192,6 @@ export const siteWebhookBody = z.object({
   id: z.string(),
   url: z.string(),
   kinds: siteEventKinds.exactOptional(),
-  secret: z
-    .string()
-    .exactOptional()
-    .describe('Signs each delivery. Only in the response that adds the webhook'),
   failures: count.describe('The attempts that have failed in a row'),
   lastError: z.string().exactOptional(),
   stuck: z
@@ -204,4 +200,7 @@ export const siteWebhookBody = z.object({
     .describe('The events that have failed and are being retried, oldest first'),
 })
 export type SiteWebhookBody = z.output<typeof siteWebhookBody>
+export const addedSiteWebhookBody = siteWebhookBody.extend({
+  secret: z.string().describe('Signs each delivery. Adding the address again returns the same secret'),
+})
 export const siteWebhooksBody = z.object({ webhooks: z.array(siteWebhookBody) })

@@ -19,7 +19,7 @@ class Api:
         return cast("models.AuctionsBody", await self._house.request("GET", path_of("auctions"), result="json", query={"status": status, "tag": tag, "q": q, "interest": interest, "tags": tags, "item": item, "currency": currency, "order": order, "after": after, "limit": limit}))
 
     async def create_auction(self, body: models.CreateAuctionRequest, *, idempotency_key: str | None = None, headers: dict[str, str] | None = None) -> models.AuctionView:
-        """Creates an auction."""
+        """Creates an auction. It has no soft close unless you send softClose."""
         return cast("models.AuctionView", await self._house.request("POST", path_of("auctions"), result="json", body=body or {}, key=idempotency_key, headers=headers))
 
     async def show_auction(self, id: str) -> models.AuctionView:

@@ -173,7 +173,7 @@ CreateAuctionRequest = TypedDict("CreateAuctionRequest", {
 })
 
 EditAuctionRequest = TypedDict("EditAuctionRequest", {
-    "item": NotRequired[Any | None],
+    "item": NotRequired[Any],
     "section": NotRequired[str | None],
     "lotFee": NotRequired[int | None],
     "chargeClass": NotRequired[str | None],
@@ -933,7 +933,7 @@ CreateLotRequest = TypedDict("CreateLotRequest", {
     "softClose": NotRequired[_AuctionView_softClose],
     "format": NotRequired[str],
     "formatTerms": NotRequired[dict[str, float | str]],
-    "item": NotRequired[str | float | bool | None | list[Any] | dict[str, Any]],
+    "item": NotRequired[Any],
     "private": NotRequired[dict[str, str]],
     "section": NotRequired[str],
     "lotFee": NotRequired[int],
@@ -1988,13 +1988,23 @@ AddSiteWebhookResponse = TypedDict("AddSiteWebhookResponse", {
 })
 
 ListSiteWebhooksResponse = TypedDict("ListSiteWebhooksResponse", {
-    "webhooks": list[AddSiteWebhookResponse],
+    "webhooks": list[_ListSiteWebhooksResponse_webhooks],
 })
 
 AddSiteWebhookRequest = TypedDict("AddSiteWebhookRequest", {
     "url": str,
     "kinds": NotRequired[list[Literal['sold', 'unsold', 'outbid', 'offer_declined', 'offer_expired', 'purchase_recorded', 'purchase_voided', 'invoice_issued', 'invoice_credited', 'payment_recorded', 'payment_undone', 'refund_recorded', 'refund_undone', 'payout_recorded', 'payout_undone', 'repayment_recorded', 'repayment_undone']]],
     "skip": NotRequired[str],
+})
+
+AddSiteWebhookResponse = TypedDict("AddSiteWebhookResponse", {
+    "id": str,
+    "url": str,
+    "kinds": NotRequired[list[Literal['sold', 'unsold', 'outbid', 'purchase_recorded', 'purchase_voided', 'invoice_issued', 'invoice_credited', 'payment_recorded', 'payment_undone', 'refund_recorded', 'refund_undone', 'payout_recorded', 'payout_undone', 'repayment_recorded', 'repayment_undone']]],
+    "failures": int,
+    "lastError": NotRequired[str],
+    "secret": str,
+    "ignoredFields": NotRequired[list[str]],
 })
 
 ConsignorBody = TypedDict("ConsignorBody", {
