@@ -8,6 +8,7 @@
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { range } from 'es-toolkit'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { SingleRequest } from '../../protocol/exchange/exchange.ts'
 import { houseHttp } from '../../tests/support/bidder.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../../tests/support/processes.ts'
@@ -93,23 +94,25 @@ async function measureBuild(build: Build, seconds: number): Promise<Sample[]> {
 async function openMarket(house: House, marketId: string): Promise<{ bookIds: string[]; token: string }> {
   const operator = houseHttp(house.url, house.operatorToken())
   const subject = `${trader}-${marketId}`
-  await operator.runMarket('/markets', { id: marketId, feesTo: 'house' })
+  await apiOf(operator).createMarket({ body: { id: marketId, feesTo: 'house' } })
 
   const bookIds = range(bookCount).map((at) => `${marketId}:metal${at}`)
   for (const id of bookIds) {
-    await operator.runMarket('/books', { id, base: 'GOLD', quote: 'USD' })
-    await operator.runMarket(`/books/${id}/phase`, { phase: 'continuous' })
+    await apiOf(operator).createBook({ body: { id, base: 'GOLD', quote: 'USD' } })
+    await apiOf(operator).changePhase({ id, body: { phase: 'continuous' } })
   }
 
-  await operator.runMarket('/accounts', { marketId, subject })
+  await apiOf(operator).configureAccount({ body: { marketId, subject } })
   for (const asset of ['GOLD', 'USD'])
-    await operator.runMarket('/transfers', {
-      id: `${subject}-${asset}`,
-      marketId,
-      subject,
-      asset,
-      amount: 1e9,
-      direction: 'deposit',
+    await apiOf(operator).moveFunds({
+      body: {
+        id: `${subject}-${asset}`,
+        marketId,
+        subject,
+        asset,
+        amount: 1e9,
+        direction: 'deposit',
+      },
     })
   return { bookIds, token: await tokenOf(house.url, house.operatorToken(), subject) }
 }

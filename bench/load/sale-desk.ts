@@ -1,6 +1,7 @@
 /** Plays whole sales through the API: lots, bids, closes, invoices and payments in cash. */
 import { range } from 'es-toolkit'
-import { issueInvoices, recordPayment } from '../../clients/core/billing/invoices.ts'
+import { apiOf } from '../../clients/core/api/index.ts'
+import { recordPayment } from '../../clients/core/billing/invoices.ts'
 import type { AuctionId, SaleId } from '../../protocol/ids.ts'
 import { houseHttp } from '../../tests/support/bidder.ts'
 
@@ -49,13 +50,13 @@ export class SaleDesk {
     const number = ++this.#saleCount
     const first = (number * buyersPerSale) % buyerCount
     const buyers = this.#buyers.slice(first, first + buyersPerSale)
-    const { id: saleId } = await this.#staff.createSale({ title: `Sale ${number}`, charges })
+    const { id: saleId } = await apiOf(this.#staff).createSale({ body: { title: `Sale ${number}`, charges } })
     await Promise.all(buyers.map((buyer) => buyer.enterSale(saleId)))
     const ids = await Promise.all(
       range(lotCount).map((at) => this.#sellLot(saleId, at + 1, buyers[at % buyersPerSale] as Http)),
     )
 
-    const { invoices } = await issueInvoices(this.#staff, saleId, { send: false })
+    const { invoices } = await apiOf(this.#staff).issueInvoices({ id: saleId, body: { send: false } })
     const paidMs = performance.now()
     await Promise.all(
       invoices.map(({ balance, id }) => recordPayment(this.#staff, id, { amount: balance, method: 'cash' })),
@@ -65,7 +66,7 @@ export class SaleDesk {
 
   async #sellLot(saleId: SaleId, number: number, buyer: Http): Promise<AuctionId> {
     const terms = { title: `Lot ${number}`, tags: [], openingBid: price, durationMs: 3_600_000 }
-    const { id } = await this.#staff.createLot(saleId, { ...terms, lot: String(number) })
+    const { id } = await apiOf(this.#staff).createLot({ id: saleId, body: { ...terms, lot: String(number) } })
     await buyer.placeBid({ auctionId: id, amount: price })
     await this.#staff.manage(id, 'close')
     return id

@@ -6,12 +6,7 @@ import {
   type SaleTotalsBody,
 } from '../../protocol/office/billing/accounts.ts'
 import { formatPercent } from '../../protocol/sales/charges.ts'
-import {
-  fetchMonthAccounts,
-  fetchSaleAccounts,
-  fetchSaleTotals,
-  fetchSaleWorkbook,
-} from '../core/billing/accounts.ts'
+import { apiOf } from '../core/api/index.ts'
 import { usageFailure } from './failure.ts'
 import { formatSigned } from './invoice.ts'
 import { type Io, inert } from './io.ts'
@@ -68,8 +63,9 @@ function registerTotalsVerb(sale: Command, io: Io): void {
       const target = new Target(options, io)
       const saleId = readSaleId(id)
       const http = target.http(await target.requireManagingToken())
-      if (options.workbook !== undefined) saveFile(options.workbook, await fetchSaleWorkbook(http, saleId))
-      print(target, io, await fetchSaleTotals(http, saleId), formatTotals)
+      if (options.workbook !== undefined)
+        saveFile(options.workbook, await apiOf(http).exportSaleWorkbook({ id: saleId }))
+      print(target, io, await apiOf(http).showSaleTotals({ id: saleId }), formatTotals)
     })
 }
 
@@ -84,8 +80,8 @@ async function exportAccounts(options: ExportOptions, io: Io): Promise<void> {
   const target = new Target(options, io)
   const http = target.http(await target.requireManagingToken())
   const bytes = await (month === undefined
-    ? fetchSaleAccounts(http, readSaleId(sale ?? ''), format)
-    : fetchMonthAccounts(http, month, format))
+    ? apiOf(http).exportSaleAccounts({ id: readSaleId(sale ?? ''), query: { format } })
+    : apiOf(http).exportMonthAccounts({ query: { month, format } }))
   if (out === undefined) {
     // Decoding drops the byte-order mark, which programs in a pipe do not expect.
     io.stdout.write(inert(new TextDecoder().decode(bytes).replaceAll('\r\n', '\n')))

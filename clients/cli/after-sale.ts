@@ -16,7 +16,7 @@ import {
   orderSteps,
   orderWaits,
 } from '../../protocol/office/order-marks.ts'
-import { markOrder, undoSimulation } from '../core/billing/orders.ts'
+import { apiOf } from '../core/api/index.ts'
 import { formatAmount } from './amounts.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
@@ -107,7 +107,7 @@ export function registerAfterSaleVerbs(program: Command, io: Io): void {
     .addHelpText('after', '\nExample:\n  $ martillo after-sale retry 73a6e3640744e0bb07fcc5d2')
     .action(async (id: string, options: TargetOptions) => {
       const target = new Target(options, io)
-      const retried = await target.http(await target.requireManagingToken()).retryOrder(id)
+      const retried = await apiOf(target.http(await target.requireManagingToken())).retryOrder({ id })
       if (target.isJson) printJson(io, retried)
       else printLine(io, `retrying ${plain(retried.id)} in ${retried.services.join(', ')}`)
     })
@@ -158,7 +158,7 @@ async function mark(id: string, status: OrderMark, options: MarkOptions, io: Io)
     ...(addressVersion !== undefined && { addressVersion }),
     ...(sendAgain && { sendAgain }),
   }
-  const order = await markOrder(http, id, request)
+  const order = await apiOf(http).markOrder({ id, body: request })
 
   printOrder(target, order, io)
   if (target.isJson || !movesMoney) return
@@ -173,7 +173,7 @@ async function undoSimulated(of: string | undefined, options: UndoOptions, io: I
   const { dryRun = false } = options
   const target = new Target(options, io)
   const http = target.http(await target.requireManagingToken())
-  const { lots } = await undoSimulation(http, { ...(of !== undefined && { of }), dryRun })
+  const { lots } = await apiOf(http).undoSimulation({ body: { ...(of !== undefined && { of }), dryRun } })
   if (target.isJson) return printJson(io, { lots })
   if (lots.length === 0)
     return printLine(io, `no real lot${of ? ` of ${plain(of)}` : ''} has a simulated payment or delivery`)
@@ -285,7 +285,7 @@ async function listOrders(
 }
 
 async function listParked(target: Target, io: Io): Promise<void> {
-  const { parked } = await target.http(await target.requireManagingToken()).parkedOrders()
+  const { parked } = await apiOf(target.http(await target.requireManagingToken())).listParkedOrders()
   if (target.isJson) return printJson(io, { parked })
   const columns = ['order', 'in', 'state', 'since', 'why'].map((title) => ({ title }))
   const rows = parked.map(({ id, reason = 'waiting for an earlier event', service, since, state }) => [
@@ -299,7 +299,7 @@ async function listParked(target: Target, io: Io): Promise<void> {
 }
 
 async function showSaga(target: Target, id: string, io: Io): Promise<void> {
-  const saga = await target.http(await target.requireManagingToken()).orderSaga(id)
+  const saga = await apiOf(target.http(await target.requireManagingToken())).showOrderSaga({ id })
   if (target.isJson) return printJson(io, saga)
   const columns = ['time', 'service', 'event', 'detail'].map((title) => ({ title }))
   const rows = saga.steps.map(({ at, detail = '', event, from }) => [
@@ -314,7 +314,7 @@ async function showSaga(target: Target, id: string, io: Io): Promise<void> {
 }
 
 async function showTotals(target: Target, io: Io): Promise<void> {
-  const report = await target.http(await target.requireManagingToken()).orderTotals()
+  const report = await apiOf(target.http(await target.requireManagingToken())).showOrderTotals()
   if (target.isJson) return printJson(io, report)
   const columns = ['event', 'orders', 'total'].map((title) => ({ title }))
   const rows = report.totals.map(({ currency, event, orders, total }) => [

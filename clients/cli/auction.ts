@@ -10,6 +10,7 @@ import { asBidOn } from '../../protocol/auctions/lot-prices.ts'
 import type { AuctionsQuery } from '../../protocol/http/http-queries.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { pageLimitMax } from '../../protocol/limits.ts'
+import { apiOf } from '../core/api/index.ts'
 import {
   type AuctionAction,
   amountText,
@@ -138,7 +139,10 @@ function registerManagingVerbs(auction: Command, io: Io): void {
       const { closesAt } = await http.auction(auctionId)
       printAuction(
         target,
-        await http.extend(auctionId, { byMs, expect: { closesAt }, ...reasonOf(options) }),
+        await apiOf(http).extendAuction({
+          id: auctionId,
+          body: { byMs, expect: { closesAt }, ...reasonOf(options) },
+        }),
         io,
       )
     })

@@ -1,6 +1,8 @@
 /** `martillo house backup` and `martillo house end-drill`. */
+
 import type { Command } from 'commander'
 import type { BackupHealth, BackupStatusBody } from '../../protocol/operating/backup.ts'
+import { apiOf } from '../core/api/index.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { facts, plain } from './text.ts'
@@ -33,7 +35,7 @@ export function describeDrill(reason: NonNullable<BackupStatusBody['drill']>): s
 export function registerBackupStatus(house: Command, io: Io): void {
   const run = (method: 'showBackupStatus' | 'endDrill') => async (options: TargetOptions) => {
     const target = new Target(options, io)
-    const status = await target.http(await target.requireManagingToken())[method]()
+    const status = await apiOf(target.http(await target.requireManagingToken()))[method]()
     if (target.isJson) return printJson(io, status)
     const { continuous, drill } = status
     printLine(

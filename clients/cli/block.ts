@@ -9,6 +9,7 @@ import type { Command } from 'commander'
 import type { SubjectId } from '../../protocol/ids.ts'
 import type { BlocksBody } from '../../protocol/sales/sale-answers.ts'
 import { isUserId } from '../../protocol/user-ids.ts'
+import { apiOf } from '../core/api/index.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import {
@@ -49,11 +50,13 @@ export function registerBlockVerbs(buyer: Command, io: Io): void {
         const http = target.http(await target.requireManagingToken())
         const bidderId = asId ? id : await chooseSubject(io, id, () => lookUpBuyer(http, id, blocked))
 
-        const done = await http.blockBidder({
-          bidderId,
-          blocked,
-          ...(reason !== undefined && { reason }),
-          ...(asId && { asId }),
+        const done = await apiOf(http).blockBidder({
+          body: {
+            bidderId,
+            blocked,
+            ...(reason !== undefined && { reason }),
+            ...(asId && { asId }),
+          },
         })
         if (done.matched === undefined) await warnOfNamesakes(io, http, id)
         if (target.isJson) printJson(io, done)
@@ -72,7 +75,7 @@ async function listBlocked(target: Target, io: Io): Promise<void> {
   const blocked: BlocksBody['blocked'][number][] = []
   let after: SubjectId | undefined
   do {
-    const page = await http.blocked(after === undefined ? {} : { after })
+    const page = await apiOf(http).listBlocked({ query: after === undefined ? {} : { after } })
     blocked.push(...page.blocked)
     after = page.next
   } while (after !== undefined)

@@ -7,6 +7,7 @@ import type { Command } from 'commander'
 import { tokenTtlSecondsMax } from '../../protocol/limits.ts'
 import { type Role, roles } from '../../protocol/socket/server-frames.ts'
 import { isUserId, userIdRule } from '../../protocol/user-ids.ts'
+import { apiOf } from '../core/api/index.ts'
 import { buyerDataOf } from '../core/http/audit.ts'
 import { registerBlockVerbs } from './block.ts'
 import {
@@ -136,17 +137,18 @@ async function revokeTokens(target: Target, options: RevokeOptions, io: Io): Pro
   const token = await target.requireManagingToken()
   const http = target.http(token)
   async function tryOut(typed: string) {
-    const trial = await http.revokeTokens({ subject: typed, dryRun: true })
+    const trial = await apiOf(http).revokeTokens({ body: { subject: typed, dryRun: true } })
     return { id: trial.subject, matched: trial.matched }
   }
   const isExact = subject === undefined || options.asId
   const id = isExact ? subject : await chooseSubject(io, subject, () => tryOut(subject))
 
-  const revoked = await http.revokeTokens({
+  const revoked = await apiOf(http).revokeTokens({ body: {
     ...(options.asId && { asId: true }),
     ...(id !== undefined && { subject: id }),
     ...(subject !== undefined && id !== subject && { matchedBy: subject }),
     ...(outside !== undefined && { outsideSubject: outside }),
+},
   })
   if (subject !== undefined && revoked.matched === undefined) await warnOfNamesakes(io, http, subject)
   if (target.isJson) return printJson(io, revoked)

@@ -8,6 +8,7 @@
 import type { Command } from 'commander'
 import type { SubjectId } from '../../protocol/ids.ts'
 import type { DepositsBody, PaddleBody, SaleBody } from '../../protocol/sales/sale-answers.ts'
+import { apiOf } from '../core/api/index.ts'
 import { formatAmount } from './amounts.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
@@ -77,12 +78,15 @@ async function recordDeposit(
   const saleId = readSaleId(id)
   const http = target.http(await target.requireManagingToken())
   const { currency } = await http.sale(saleId)
-  const paddle = await http.recordDeposit(saleId, {
-    bidderId: bidder as SubjectId,
-    kind: refunded ? 'refunded' : forfeited ? 'forfeited' : 'received',
-    amount: readAmount(text, currency),
-    reference,
-    ...(reason !== undefined && { reason }),
+  const paddle = await apiOf(http).recordDeposit({
+    id: saleId,
+    body: {
+      bidderId: bidder as SubjectId,
+      kind: refunded ? 'refunded' : forfeited ? 'forfeited' : 'received',
+      amount: readAmount(text, currency),
+      reference,
+      ...(reason !== undefined && { reason }),
+    },
   })
   if (target.isJson) printJson(io, paddle)
   else printLine(io, paddleText(currency, 'staff')(paddle))
@@ -95,7 +99,7 @@ async function listDeposits(target: Target, id: string, io: Io): Promise<void> {
   const deposits: DepositsBody['deposits'][number][] = []
   let after: number | undefined
   do {
-    const page = await http.deposits(saleId, after === undefined ? {} : { after })
+    const page = await apiOf(http).listDeposits({ id: saleId, query: after === undefined ? {} : { after } })
     deposits.push(...page.deposits)
     after = page.next
   } while (after !== undefined)

@@ -55,7 +55,7 @@ async function finishErasure(target: Target, typed: string, io: Io): Promise<voi
     })
   if (!isWaiting && (await lookUpBuyer(http, id)).matched === undefined) throw matchesNobody(typed)
 
-  await http.finishErasure(id as SubjectId)
+  await apiOf(http).finishErasure({ id: id as SubjectId })
   if (target.isJson) printJson(io, { id, finished: true })
   else printLine(io, `no details of ${id} are kept for unpaid purchases`)
 }

@@ -11,16 +11,9 @@ import {
 import type { InvoiceBody, InvoiceLineBody } from '../../protocol/office/billing/invoices.ts'
 import { formatPercent } from '../../protocol/sales/charges.ts'
 import { buildPath } from '../core/api/call.ts'
-import { chargeAllInvoices, chargeInvoice } from '../core/billing/cards.ts'
+import { apiOf } from '../core/api/index.ts'
 import { downloadFile } from '../core/billing/documents.ts'
-import {
-  getInvoice,
-  issueCreditNote,
-  issueInvoices,
-  listAllInvoices,
-  recordPayment,
-  recordRefund,
-} from '../core/billing/invoices.ts'
+import { listAllInvoices, recordPayment } from '../core/billing/invoices.ts'
 import type { HouseHttp } from '../core/index.ts'
 import { formatAmount } from './amounts.ts'
 import { collect } from './buyer.ts'
@@ -96,7 +89,9 @@ export function registerInvoiceVerbs(program: Command, io: Io): void {
     'charge-all SALE',
   ).action(async (id: string, options: TargetOptions) => {
     const target = new Target(options, io)
-    const counts = await chargeAllInvoices(target.http(await target.requireManagingToken()), readSaleId(id))
+    const counts = await apiOf(target.http(await target.requireManagingToken())).chargeInvoices({
+      id: readSaleId(id),
+    })
     print(target, io, counts, () =>
       facts(Object.entries(counts).map(([name, count]) => [name, String(count)] as const)),
     )
@@ -177,9 +172,12 @@ async function issue(id: string, options: ListOptions, io: Io): Promise<void> {
   const { bidder, send } = options
   const target = new Target(options, io)
   const http = target.http(await target.requireManagingToken())
-  const { issued, unreached = [] } = await issueInvoices(http, readSaleId(id), {
-    ...(bidder !== undefined && { bidderId: bidder as SubjectId }),
-    ...(send && { send }),
+  const { issued, unreached = [] } = await apiOf(http).issueInvoices({
+    id: readSaleId(id),
+    body: {
+      ...(bidder !== undefined && { bidderId: bidder as SubjectId }),
+      ...(send && { send }),
+    },
   })
   note(io, `new invoices: ${issued}`)
   for (const { bidderId, name, obstacle = 'no e-mail' } of unreached)
@@ -232,7 +230,7 @@ async function openInvoice(
       `${id} is an invoice number: add --sale SALE, or give the id that \`martillo invoice list\` shows`,
     )
   const http = target.http(await target.requireManagingToken())
-  if (options.sale === undefined) return { target, http, invoice: await getInvoice(http, id) }
+  if (options.sale === undefined) return { target, http, invoice: await apiOf(http).getInvoice({ id }) }
   const invoice = (await listAllInvoices(http, readSaleId(options.sale))).find(
     (one) => one.number === id || one.id === id,
   )
@@ -290,10 +288,13 @@ async function recordMoney(
   const paymentId = payment && (payments.find((one) => one.reference === payment)?.id ?? payment)
   const recorded = await (kind === 'payment'
     ? recordPayment(http, invoice.id, request)
-    : recordRefund(http, invoice.id, {
-        ...request,
-        ...(reason !== undefined && { reason }),
-        ...(paymentId && { paymentId }),
+    : apiOf(http).recordRefund({
+        id: invoice.id,
+        body: {
+          ...request,
+          ...(reason !== undefined && { reason }),
+          ...(paymentId && { paymentId }),
+        },
       }))
   if (payments.some((one) => one.id === recorded.payment.id))
     note(io, `this ${kind} was already recorded, and is counted once`)
@@ -302,7 +303,7 @@ async function recordMoney(
 
 async function charge(id: string, options: InvoiceOptions, io: Io): Promise<void> {
   const { http, invoice, target } = await openInvoice(id, options, io)
-  const charged = await chargeInvoice(http, invoice.id)
+  const charged = await apiOf(http).chargeInvoice({ id: invoice.id })
   print(target, io, charged, formatInvoice)
   const { outcome } = charged
   if (outcome === 'pending') note(io, 'the charge is not decided yet; the server finishes it by itself')
@@ -325,7 +326,12 @@ async function credit(id: string, options: CreditOptions, io: Io): Promise<void>
     return line.id
   })
   const what = amount === undefined ? { lines } : { amount: readAmount(amount, invoice.currency) }
-  print(target, io, await issueCreditNote(http, invoice.id, { reason, ...what }), formatInvoice)
+  print(
+    target,
+    io,
+    await apiOf(http).issueCreditNote({ id: invoice.id, body: { reason, ...what } }),
+    formatInvoice,
+  )
 }
 
 async function savePdf(id: string, options: PdfOptions, io: Io): Promise<void> {

@@ -9,6 +9,7 @@ import { sleep, systemClock } from '../../lib/runtime/clock.ts'
 import type { HttpQueryOf } from '../../protocol/http/http-queries.ts'
 import { pageLimitMax } from '../../protocol/limits.ts'
 import type { LogLinesBody } from '../../protocol/operating/reports.ts'
+import { apiOf } from '../core/api/index.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
 import { momentOf } from './report-options.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
@@ -84,7 +85,7 @@ async function logs(options: LogsOptions, io: Io): Promise<void> {
   const seen = new Set<string>()
   const isNew = (value: object): boolean => seen.size < seen.add(JSON.stringify(value)).size
   do {
-    const { isTruncated, lines, unreachable } = await http.logLines(query)
+    const { isTruncated, lines, unreachable } = await apiOf(http).searchLogs({ query })
     const fresh = lines.filter((line) => !seen.has(JSON.stringify(line)))
     if (isTruncated && fresh.length === lines.length)
       note(io, 'earlier lines were omitted: raise --limit, or use --until')

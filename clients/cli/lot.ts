@@ -11,7 +11,6 @@ import type { DeskBody, WrittenBid } from '../../protocol/sales/live-sales.ts'
 import { lotOfId } from '../../protocol/sales/lots.ts'
 import { type Api, apiOf, type Input, type Output } from '../core/api/index.ts'
 import type { HouseHttp, SaleId } from '../core/index.ts'
-import { listWrittenBids, readDesk } from '../core/live-sales.ts'
 import { formatBid } from './amounts.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { confirmMultiplier, type MultiplierOptions, multiplierOption } from './multiplier.ts'
@@ -183,7 +182,7 @@ function registerClerkVerbs(lot: Command, io: Io): void {
     print(
       target,
       io,
-      await readDesk(target.http(await target.requireManagingToken()), readAuctionId(id)),
+      await apiOf(target.http(await target.requireManagingToken())).showDesk({ id: readAuctionId(id) }),
       deskText,
     )
   })
@@ -201,7 +200,10 @@ export function registerWrittenBids(sale: Command, io: Io): void {
     const bids: WrittenBid[] = []
     let after: string | undefined
     do {
-      const page = await listWrittenBids(http, saleId, after === undefined ? {} : { after })
+      const page = await apiOf(http).listWrittenBids({
+        id: saleId,
+        query: after === undefined ? {} : { after },
+      })
       bids.push(...page.bids)
       after = page.next
     } while (after !== undefined)

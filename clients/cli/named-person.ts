@@ -42,7 +42,9 @@ export async function findProfile(
 export async function warnOfNamesakes(io: Io, http: HouseHttp, typed: string): Promise<void> {
   const query = { q: typed.slice(0, searchLengthMax), limit: namesakesMax }
   // The act is done, and may have revoked this very token, so a failure here is no failure of the command.
-  const found = await Promise.all([apiOf(http).listPeople({ query }), http.staff()]).catch(() => undefined)
+  const found = await Promise.all([apiOf(http).listPeople({ query }), apiOf(http).listStaff()]).catch(
+    () => undefined,
+  )
   if (found === undefined) return
 
   const [{ people }, { staff }] = found
@@ -95,7 +97,9 @@ export async function chooseSubject(io: Io, typed: string, tryOut: () => Promise
 
 /** Looks a buyer up with the dry run of a block, which also finds somebody who was erased or has no record. */
 export async function lookUpBuyer(http: HouseHttp, typed: string, blocked = true): Promise<Trial> {
-  const { bidderId, matched } = await http.blockBidder({ bidderId: typed, blocked, dryRun: true })
+  const { bidderId, matched } = await apiOf(http).blockBidder({
+    body: { bidderId: typed, blocked, dryRun: true },
+  })
   return { id: bidderId, matched }
 }
 

@@ -16,6 +16,7 @@ import {
   siteFields,
   stationeryFields,
 } from '../../protocol/office/organisation.ts'
+import { apiOf } from '../core/api/index.ts'
 import { amountText } from '../core/index.ts'
 import { registerBackupStatus } from './backup-status.ts'
 import { collect } from './buyer.ts'
@@ -60,7 +61,7 @@ export function registerHouseVerbs(program: Command, io: Io): void {
     .action(async (options: TargetOptions) => {
       const target = new Target(options, io)
       const token = await target.requireManagingToken()
-      print(target, await target.http(token).house(), io)
+      print(target, await apiOf(target.http(token)).showHouse(), io)
     })
   withTargetOptions(
     verb
@@ -164,7 +165,7 @@ function registerConfigure(verb: Command, io: Io): void {
 
 async function showIncrements(target: Target, currency: string, io: Io): Promise<void> {
   const token = await target.requireManagingToken()
-  const { settings } = await target.http(token).house()
+  const { settings } = await apiOf(target.http(token)).showHouse()
   const own = settings.increments?.[currency]
   const increments = own ?? defaultIncrements(currency)
   const isOwn = own !== undefined
@@ -181,7 +182,7 @@ async function shiftClock(target: Target, moment: string, io: Io): Promise<void>
   const nowMs = Date.now()
   const to = moment === 'now' ? nowMs : readMoment(moment, moment.startsWith('+') ? nowMs : 0)
   const token = await target.requireManagingToken()
-  print(target, await target.http(token).shiftClock({ to }), io)
+  print(target, await apiOf(target.http(token)).shiftClock({ body: { to } }), io)
   if (!target.isJson) printLine(io, `\nThe auction clock was set to ${new Date(to).toISOString()}.`)
 }
 
@@ -212,7 +213,7 @@ async function configure(target: Target, options: ConfigureOptions, io: Io): Pro
   if (Object.keys(wanted).length === 0)
     throw usageFailure('nothing to change (see martillo house configure --help)')
   const token = await target.requireManagingToken()
-  print(target, await target.http(token).configureHouse(wanted), io)
+  print(target, await apiOf(target.http(token)).configureHouse({ body: wanted }), io)
 }
 
 function readContactFields(text: string): ContactField[] {

@@ -3,6 +3,7 @@ import type { Command } from 'commander'
 import { isId, type SaleId } from '../../protocol/ids.ts'
 import { paddleNumberMax, pageLimitMax } from '../../protocol/limits.ts'
 import type { PersonBody } from '../../protocol/office/guests.ts'
+import { apiOf } from '../core/api/index.ts'
 import { type HouseHttp, ProblemError } from '../core/index.ts'
 import { type ImportedGuest, importGuests } from '../spreadsheets/tables/import-guests.ts'
 import { collect } from './buyer.ts'
@@ -122,7 +123,9 @@ async function readPeople(
   const people: PersonBody[] = []
   let after: string | undefined
   do {
-    const page = await http.people({ ...query, limit: pageLimitMax, ...(after !== undefined && { after }) })
+    const page = await apiOf(http).listPeople({
+      query: { ...query, limit: pageLimitMax, ...(after !== undefined && { after }) },
+    })
     people.push(...page.people)
     after = page.next
   } while (after !== undefined)
@@ -166,7 +169,9 @@ async function addPerson(options: AddOptions, io: Io): Promise<void> {
   const { http, isJson, scope } = await connect(options, io)
   let person: PersonBody
   try {
-    person = await http.addPerson({ name, email, phone, postalAddress, allowDuplicate, ...number, ...scope })
+    person = await apiOf(http).addPerson({
+      body: { name, email, phone, postalAddress, allowDuplicate, ...number, ...scope },
+    })
   } catch (error) {
     const duplicates = error instanceof ProblemError ? error.problem.duplicates : undefined
     if (duplicates === undefined) throw error
@@ -202,8 +207,8 @@ async function importPeople(file: string, options: ImportOptions, io: Io): Promi
   const progress = new ProgressLine(io)
   const onProgress = (done: number, total: number): void =>
     progress.show(() => `${done} of ${total} guests`, done / total)
-  const results = await importGuests(http, guests, { ...scope, dryRun, onProgress, update }).finally(() =>
-    progress.end(),
+  const results = await importGuests(apiOf(http), guests, { ...scope, dryRun, onProgress, update }).finally(
+    () => progress.end(),
   )
   if (isJson) for (const { guest, ...result } of results) printJson(io, { ...guest, ...result, dryRun })
   else printLine(io, formatImport(results, dryRun))
@@ -287,7 +292,7 @@ async function sendInvitations(
   for (const [at, { id, name }] of people.entries()) {
     progress.show(() => `${at} of ${people.length} invitations`, at / people.length)
     try {
-      await http.inviteBuyer(id, scope)
+      await apiOf(http).inviteBuyer({ id, body: scope })
       queued += 1
       if (isJson) printJson(io, { id, queued: true })
     } catch (error) {

@@ -69,8 +69,8 @@ export async function patientHttp(target: Target, repeats = 5): Promise<HouseHtt
 
 export function houseOf(http: HouseHttp): House {
   return {
-    read: (table, query) => http.exportPage(table, query),
-    readWithNames: (table, query) => http.exportPage(table, { ...query, names: 'true' }),
+    read: (table, query) => apiOf(http).exportTable({ table, query }),
+    readWithNames: (table, query) => apiOf(http).exportTable({ table, query: { ...query, names: 'true' } }),
     checkpoint: ({ group }) =>
       apiOf(http)
         .showCheckpoint({ group })
@@ -113,7 +113,10 @@ export class ReportRuns {
   /** Waits until the server's clock, which may be behind this machine's, has passed the end of a period so far. */
   async waitForEnd({ period: { toMs }, report }: Plan): Promise<void> {
     const http = await patientHttp(this.#target)
-    const { serverTime } = await http.exportPage(report.table, { from: toMs, to: toMs })
+    const { serverTime } = await apiOf(http).exportTable({
+      table: report.table,
+      query: { from: toMs, to: toMs },
+    })
     const waitMs = toMs + commitMs - serverTime
     // With clocks that are further apart, the run fails and names the server's time.
     if (waitMs <= settleMs) await sleep(systemClock, waitMs, this.#io.signal)
@@ -178,7 +181,9 @@ export class ReportRuns {
     this.#publishAtMs = Number.POSITIVE_INFINITY
     this.#publishing = this.#publishing.then(async () => {
       try {
-        await (await patientHttp(this.#target, 0)).noteReportRun({ ...run, ...(detail && { detail }) })
+        await apiOf(await patientHttp(this.#target, 0)).noteReportRun({
+          body: { ...run, ...(detail && { detail }) },
+        })
       } catch (error) {
         if (failureOf(error) === undefined) throw error
       }

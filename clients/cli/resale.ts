@@ -11,9 +11,7 @@ import type {
   PurchaseChangeBody,
   PurchaseOffer,
 } from '../../protocol/office/billing/resale.ts'
-import { apiOf } from '../core/api/index.ts'
-import { listAuctionPurchases } from '../core/billing/purchases.ts'
-import * as resale from '../core/billing/resale.ts'
+import { apiOf, type Output } from '../core/api/index.ts'
 import type { HouseHttp } from '../core/index.ts'
 import { formatAmount, formatBid } from './amounts.ts'
 import { usageFailure } from './failure.ts'
@@ -161,12 +159,17 @@ export function registerResaleVerbs(program: Command, sale: Command, lot: Comman
   define(list, io, 'offer list SALE', listOffers)
   const withdraw = offer.command('withdraw <offer>').description('withdraw an open offer')
   define(withdraw, io, 'offer withdraw OFFER', async ({ http, target }, id = '') =>
-    print(target, io, await resale.withdrawOffer(http, id), formatOffer),
+    print(target, io, await apiOf(http).withdrawOffer({ id }), formatOffer),
   )
   for (const answer of ['accept', 'decline']) {
     const command = offer.command(`${answer} <offer>`).description(`${answer} an offer that was made to you`)
     const action: Action = async ({ http, target }, id = '') =>
-      print(target, io, await resale.answerOffer(http, id, answer === 'accept'), formatOffer)
+      print(
+        target,
+        io,
+        await apiOf(http).answerPurchaseOffer({ id, body: { accept: answer === 'accept' } }),
+        formatOffer,
+      )
     define(command, io, `offer ${answer} OFFER`, action, 'bidder')
   }
 }
@@ -185,14 +188,17 @@ const pickExpiry = ({ expires }: Options): { expiresInMs?: number } =>
 
 const pickReason = ({ reason }: Options): { reason?: string } => (reason === undefined ? {} : { reason })
 
-type Purchases = Awaited<ReturnType<typeof listAuctionPurchases>>
+type Purchases = Output<'listAuctionPurchases'>
 type Bought = Purchases['purchases'][number]
 
 /** The purchase that a command is about. With `mayBeVoid`, the latest voided one counts if none is live. */
 async function findPurchase({ http, options }: Session, id: string, mayBeVoid = false): Promise<Bought> {
   const purchases: Bought[] = []
   for (let page: { readonly after?: string } | undefined = {}; page !== undefined;) {
-    const read: Purchases = await listAuctionPurchases(http, readAuctionId(id), { ...page, include: 'void' })
+    const read: Purchases = await apiOf(http).listAuctionPurchases({
+      id: readAuctionId(id),
+      query: { ...page, include: 'void' },
+    })
     purchases.push(...read.purchases)
     page = read.next === undefined ? undefined : { after: read.next }
   }
@@ -220,15 +226,18 @@ async function correctLot(session: Session, id = ''): Promise<void> {
   const { http, io, options, target } = session
   const { charges, price, reason = '' } = options
   const { currency, id: purchaseId, quantity } = await findPurchase(session, id)
-  const change = await resale.correctPurchase(http, purchaseId, {
-    reason,
-    ...pickBuyer(options),
-    ...(price !== undefined && { price: readAmount(price, currency) }),
-    ...(options.quantity !== undefined && {
-      quantity: readInteger('--quantity', options.quantity, 1, multiplierMax),
-    }),
-    ...(charges !== undefined && { charges: readCharges(charges, currency) }),
-    ...(options.value !== undefined && { value: readAmount(options.value, currency) }),
+  const change = await apiOf(http).correctPurchase({
+    id: purchaseId,
+    body: {
+      reason,
+      ...pickBuyer(options),
+      ...(price !== undefined && { price: readAmount(price, currency) }),
+      ...(options.quantity !== undefined && {
+        quantity: readInteger('--quantity', options.quantity, 1, multiplierMax),
+      }),
+      ...(charges !== undefined && { charges: readCharges(charges, currency) }),
+      ...(options.value !== undefined && { value: readAmount(options.value, currency) }),
+    },
   })
   print(target, io, change, formatChange)
   if (price !== undefined)
@@ -244,7 +253,9 @@ async function warnBelowReserve(
   id: string,
   { price, quantity }: Pick<Deal, 'price' | 'quantity'>,
 ): Promise<void> {
-  const terms = await http.auctionTerms(id).catch(() => undefined)
+  const terms = await apiOf(http)
+    .showTerms({ id })
+    .catch(() => undefined)
   if (terms?.reserve === undefined || terms.format === 'reverse') return
 
   const lot = { currency: terms.currency, multiplier: quantity }
@@ -258,7 +269,12 @@ async function warnBelowReserve(
 async function voidLot(session: Session, id = ''): Promise<void> {
   const { http, io, options, target } = session
   const purchase = await findPurchase(session, id)
-  print(target, io, await resale.voidPurchase(http, purchase.id, options.reason ?? ''), formatChange)
+  print(
+    target,
+    io,
+    await apiOf(http).voidPurchase({ id: purchase.id, body: { reason: options.reason ?? '' } }),
+    formatChange,
+  )
 }
 
 async function holdLot(session: Session, id = ''): Promise<void> {
@@ -283,7 +299,7 @@ const whyNobody: Readonly<Record<NoSecondChance, string>> = {
 async function showSecondChance(session: Session, id = ''): Promise<void> {
   const { http, io, options, target } = session
   const { id: replaces } = await findPurchase(session, id, true)
-  const found = await resale.findSecondChance(http, replaces)
+  const found = await apiOf(http).showSecondChance({ id: replaces })
   if ('none' in found) {
     const text = `no second chance: ${whyNobody[found.none]}`
     if (options.send) throw usageFailure(text)
@@ -292,22 +308,25 @@ async function showSecondChance(session: Session, id = ''): Promise<void> {
   if (!options.send) return print(target, io, found, (body) => facts(listDeal(body)))
   const { auctionId, bidderId, price, quantity } = found
   const offer = { bidderId, price, quantity, replaces, ...pickExpiry(options) }
-  print(target, io, await resale.makeOffer(http, auctionId, offer), formatOffer)
+  print(target, io, await apiOf(http).makeOffer({ id: auctionId, body: offer }), formatOffer)
 }
 
 async function makeOffer(session: Session, id = '', amount = ''): Promise<void> {
   const { http, io, options, target } = session
   const { accepted, quantity } = options
   const { currency } = await http.auction(readAuctionId(id))
-  const offer = await resale.makeOffer(http, id, {
-    price: readAmount(amount, currency),
-    ...pickBuyer(options),
-    ...pickExpiry(options),
-    ...pickReason(options),
-    ...(quantity !== undefined && {
-      quantity: readInteger('--quantity', quantity, 1, Number.MAX_SAFE_INTEGER),
-    }),
-    ...(accepted && { accepted }),
+  const offer = await apiOf(http).makeOffer({
+    id,
+    body: {
+      price: readAmount(amount, currency),
+      ...pickBuyer(options),
+      ...pickExpiry(options),
+      ...pickReason(options),
+      ...(quantity !== undefined && {
+        quantity: readInteger('--quantity', quantity, 1, Number.MAX_SAFE_INTEGER),
+      }),
+      ...(accepted && { accepted }),
+    },
   })
   print(target, io, offer, formatOffer)
   await warnBelowReserve(session, id, offer)
@@ -317,13 +336,16 @@ async function relistLot(session: Session, id = ''): Promise<void> {
   const { http, io, options, target } = session
   const { duration, lot, opening, reserve, unpaid } = options
   const { currency } = await http.auction(readAuctionId(id))
-  const relisted = await resale.relistAuction(http, id, {
-    ...(unpaid && { replaces: (await findPurchase(session, id, true)).id }),
-    ...(lot !== undefined && { lot }),
-    ...(opening !== undefined && { openingBid: readAmount(opening, currency) }),
-    ...(reserve !== undefined && { reserve: reserve === 'none' ? null : readAmount(reserve, currency) }),
-    ...(duration !== undefined && { durationMs: readDuration(duration) }),
-    ...pickReason(options),
+  const relisted = await apiOf(http).relistAuction({
+    id,
+    body: {
+      ...(unpaid && { replaces: (await findPurchase(session, id, true)).id }),
+      ...(lot !== undefined && { lot }),
+      ...(opening !== undefined && { openingBid: readAmount(opening, currency) }),
+      ...(reserve !== undefined && { reserve: reserve === 'none' ? null : readAmount(reserve, currency) }),
+      ...(duration !== undefined && { durationMs: readDuration(duration) }),
+      ...pickReason(options),
+    },
   })
   print(target, io, relisted, ({ auctionId }) => `listed again as ${auctionId}`)
 }
@@ -335,7 +357,7 @@ async function mergePaddles(
   into = '',
 ): Promise<void> {
   const merge = { from: readPaddle(from), into: readPaddle(into), reason: options.reason ?? '' }
-  const change = await resale.mergePaddles(http, readSaleId(id), merge)
+  const change = await apiOf(http).mergePaddles({ id: readSaleId(id), body: merge })
   print(
     target,
     io,
@@ -349,7 +371,7 @@ async function setExempt({ http, io, options, target }: Session, id = '', bidder
   const taxExempt = !options.remove
   const result = options.laterSales
     ? await apiOf(http).setStandingExemption({ id: saleId, body: { bidderId: bidder, taxExempt } })
-    : await resale.setTaxExempt(http, saleId, bidder, taxExempt)
+    : await apiOf(http).admitBidder({ id: saleId, body: { bidderId: bidder, taxExempt } })
   print(
     target,
     io,
@@ -360,7 +382,7 @@ async function setExempt({ http, io, options, target }: Session, id = '', bidder
 }
 
 async function listOffers({ http, io, target }: Session, id = ''): Promise<void> {
-  const { offers } = await resale.listAuctionOffers(http, readAuctionId(id))
+  const { offers } = await apiOf(http).listAuctionOffers({ id: readAuctionId(id) })
   if (target.isJson) for (const one of offers) printJson(io, one)
   else if (offers.length === 0) printLine(io, 'no offers yet')
   else {

@@ -2,6 +2,7 @@
 import type { Command } from 'commander'
 import type { HttpRequestOf } from '../../protocol/http/http-bodies.ts'
 import type { SaleBody } from '../../protocol/sales/sale-answers.ts'
+import { apiOf } from '../core/api/index.ts'
 import type { HouseHttp } from '../core/index.ts'
 import { collect } from './buyer.ts'
 import { usageFailure } from './failure.ts'
@@ -64,7 +65,10 @@ export function registerSaleEdits(sale: Command, io: Io, saleText: (sale: SaleBo
       const saleId = readSaleId(id)
       const http = target.http(await target.requireManagingToken())
       const before = await http.sale(saleId)
-      const edited = await http.editSale(saleId, await readChanges(http, options, before))
+      const edited = await apiOf(http).editSale({
+        id: saleId,
+        body: await readChanges(http, options, before),
+      })
       const outcome =
         edited.version === before.version ? 'nothing changed' : `saved as version ${edited.version}`
       print(target, io, edited, () => `${saleText(edited)}\n${outcome}`)
@@ -74,7 +78,9 @@ export function registerSaleEdits(sale: Command, io: Io, saleText: (sale: SaleBo
     .action(async (id: string, options: TargetOptions) => {
       const target = new Target(options, io)
       const saleId = readSaleId(id)
-      const published = await target.http(await target.requireManagingToken()).publishSale(saleId)
+      const published = await apiOf(target.http(await target.requireManagingToken())).publishSale({
+        id: saleId,
+      })
       print(
         target,
         io,

@@ -269,11 +269,12 @@ it('stops when the line is down, and does not send the earlier photos again', as
 
 it('leaves out a new lot whose number a colleague has taken since the check', async () => {
   const id = await create()
-  const { batchLots } = HouseHttp.prototype
-  const check = vi.spyOn(HouseHttp.prototype, 'batchLots')
+  // The import's first write is the check.
+  const { send } = HouseHttp.prototype
+  const check = vi.spyOn(HouseHttp.prototype, 'send')
   onTestFinished(() => check.mockRestore())
   check.mockImplementationOnce(async function (this: HouseHttp, ...given) {
-    const checked = await batchLots.apply(this, given)
+    const checked = await send.apply(this, given)
     const body = { lot: '2', title: 'Telescope', openingBid: 500, durationMs: 3_600_000 }
     await house.ask(`/sales/${id}/lots`, { token: house.operatorToken, body })
     return checked

@@ -2,6 +2,7 @@
 import type { Command } from 'commander'
 import type { SaleId } from '../../protocol/ids.ts'
 import type { PaddleBody, PurchaseBody } from '../../protocol/sales/sale-answers.ts'
+import { apiOf } from '../core/api/index.ts'
 import { type HouseHttp, ProblemError } from '../core/index.ts'
 import { indexWinners } from '../spreadsheets/catalogue/export-lots.ts'
 import { formatAmount } from './amounts.ts'
@@ -63,7 +64,10 @@ async function readPurchases(
   const purchases: PurchaseBody[] = []
   let after: string | undefined
   do {
-    const page = await http.purchases(saleId, { ...filter, ...(after !== undefined && { after }) })
+    const page = await apiOf(http).listPurchases({
+      id: saleId,
+      query: { ...filter, ...(after !== undefined && { after }) },
+    })
     purchases.push(...page.purchases)
     after = page.next
   } while (after !== undefined)
@@ -81,7 +85,7 @@ export async function readWinners(
   const http = target.http(token)
   try {
     // Bidders may read their own purchases, so that request alone does not show who is staff.
-    await http.paddles(saleId, { limit: 1 })
+    await apiOf(http).listPaddles({ id: saleId, query: { limit: 1 } })
   } catch (error) {
     if (!(error instanceof ProblemError && [401, 403].includes(error.problem.status))) throw error
     note(io, "paddle and name are empty: they need a token of the sale's staff")
@@ -110,7 +114,7 @@ function purchasesText(purchases: readonly PurchaseBody[], currency: string): st
 async function readPaddles(http: HouseHttp, saleId: SaleId): Promise<PaddleBody[]> {
   const paddles: PaddleBody[] = []
   for (let after: number | undefined = 0; after !== undefined;) {
-    const page = await http.paddles(saleId, { after, limit: 1_000 })
+    const page = await apiOf(http).listPaddles({ id: saleId, query: { after, limit: 1_000 } })
     paddles.push(...page.paddles)
     after = page.next
   }

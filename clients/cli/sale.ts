@@ -11,7 +11,7 @@ import { billOf, formatPercent } from '../../protocol/sales/charges.ts'
 import { lotOfId } from '../../protocol/sales/lots.ts'
 import type { SaleBody } from '../../protocol/sales/sale-answers.ts'
 import { formatLocalTime } from '../../protocol/values/local-time.ts'
-import { acceptConditions } from '../core/live-sales.ts'
+import { apiOf } from '../core/api/index.ts'
 import { formatAmount, formatBid } from './amounts.ts'
 import { paddleText, registerDepositVerbs } from './deposit.ts'
 import { usageFailure } from './failure.ts'
@@ -131,7 +131,11 @@ function registerCreate(sale: Command, io: Io): void {
       const currency = await readCurrency(target, options.currency)
       const wanted = { title, currency, ...readSaleTerms(options, currency), ...(draft && { draft }) }
       const http = target.http(await target.requireManagingToken())
-      printSale(target, io, await http.createSale({ ...wanted, ...(await readSaleTimes(http, options)) }))
+      printSale(
+        target,
+        io,
+        await apiOf(http).createSale({ body: { ...wanted, ...(await readSaleTimes(http, options)) } }),
+      )
     })
 }
 
@@ -174,7 +178,7 @@ function registerSales(sale: Command, io: Io): void {
   ).action(async (id: string, options: TargetOptions) => {
     const target = new Target(options, io)
     const saleId = readSaleId(id)
-    await target.http(await target.requireManagingToken()).removeSale(saleId)
+    await apiOf(target.http(await target.requireManagingToken())).removeSale({ id: saleId })
     print(target, io, { id: saleId, removed: true }, () => `removed ${saleId}`)
   })
 }
@@ -233,7 +237,12 @@ function registerPaddles(sale: Command, io: Io): void {
       ...(clearLimit && { limit: null }),
       ...(reason !== undefined && { reason }),
     }
-    print(target, io, await http.admitBidder(saleId, decision), paddleText(currency, 'staff'))
+    print(
+      target,
+      io,
+      await apiOf(http).admitBidder({ id: saleId, body: decision }),
+      paddleText(currency, 'staff'),
+    )
   })
   withTargetOptions(
     sale
@@ -249,11 +258,12 @@ function registerPaddles(sale: Command, io: Io): void {
     const version = options.acceptConditions
     const paddle = await (version === undefined
       ? http.enterSale(saleId)
-      : acceptConditions(
-          http,
-          saleId,
-          readInteger('--accept-conditions', version, 1, Number.MAX_SAFE_INTEGER),
-        ))
+      : apiOf(http).enterSale({
+          id: saleId,
+          body: {
+            conditionsVersion: readInteger('--accept-conditions', version, 1, Number.MAX_SAFE_INTEGER),
+          },
+        }))
     print(target, io, paddle, paddleText(currency, 'bidder'))
   })
 }

@@ -1,6 +1,7 @@
 /** Links that sign a browser in. The secret is in the fragment, which browsers do not send to servers. */
 import type { Command } from 'commander'
 import type { SubjectId } from '../../protocol/ids.ts'
+import { apiOf } from '../core/api/index.ts'
 import type { HouseHttp, HouseHttpOptions } from '../core/index.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
@@ -36,7 +37,7 @@ async function connectAsOperator(
 
 async function printOperatorLink(target: Target, io: Io): Promise<void> {
   const http = await connectAsOperator(target)
-  const { code, expiresAt, url } = await http.createOwnSignInLink()
+  const { code, expiresAt, url } = await apiOf(http).createOwnSignInLink()
   // Without a public URL the server names the host that we called, and cannot know a proxy's path prefix.
   const isPublic = new URL(url).host !== new URL(target.url).host
   const link = isPublic ? url : signInLink(target.url, code)
@@ -57,9 +58,9 @@ export async function operatorLink(
 ): Promise<string | undefined> {
   try {
     const http = await connectAsOperator(new Target({ url, data: dataDir }, io), fetch && { fetch })
-    if (fetch !== undefined) return (await http.createOwnSignInLink()).url
+    if (fetch !== undefined) return (await apiOf(http).createOwnSignInLink()).url
     // Terminals are logged and shared, so the link carries a one-time code instead of the token.
-    return signInLink(url, (await http.createSignInCode()).code)
+    return signInLink(url, (await apiOf(http).createSignInCode()).code)
   } catch (error) {
     note(io, `martillo: could not create a sign-in link: ${(error as Error).message}`)
     return undefined

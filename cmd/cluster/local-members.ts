@@ -5,6 +5,7 @@
 import { mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Io, Target } from '../../clients/cli/index.ts'
+import { apiOf } from '../../clients/core/api/index.ts'
 import { nameMember, readMemberFile } from '../../deployment/members/member-file.ts'
 import type { ClusterView } from '../../protocol/operating/cluster-view.ts'
 import type { InvitationBody } from '../../protocol/operating/members.ts'
@@ -88,7 +89,9 @@ export class LocalMembers implements LocalCluster {
         timeoutMs: viewTimeoutMs,
         repeatsMax: 0,
       })
-      const servers = await http.servers().catch(() => undefined)
+      const servers = await apiOf(http)
+        .listServers()
+        .catch(() => undefined)
       if (servers?.cluster !== undefined) return servers.cluster
       this.#asked = (this.#asked + 1) % this.all.length
     }

@@ -16,7 +16,6 @@ export const clientEntries = {
   'index.js': 'clients/core/index.ts',
   'api.js': 'clients/core/api/index.ts',
   'billing.js': 'clients/core/billing/index.ts',
-  'live.js': 'clients/core/live-sales.ts',
 }
 
 /** Takes the place of `index.js` on Node. */

@@ -51,7 +51,6 @@ function manifest(): object {
       '.': { node: listFormats(`./${nodeClientFile}`, 'index'), ...listFormats('./index.js', 'index') },
       './api': listFormats('./api.js', 'api/index'),
       './billing': listFormats('./billing.js', 'billing/index'),
-      './live': listFormats('./live.js', 'live-sales'),
     },
     typesVersions: {
       '*': {

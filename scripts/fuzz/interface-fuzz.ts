@@ -11,6 +11,7 @@ import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
+import { apiOf } from '../../clients/core/api/index.ts'
 import { houseHttp } from '../../tests/support/bidder.ts'
 import { removeFolder, startHouse, temporaryFolder } from '../../tests/support/processes.ts'
 import { python } from '../../tests/support/python.ts'
@@ -60,23 +61,25 @@ async function furnish(url: string, operatorToken: string): Promise<{ known: Kno
   const terms = { title: 'A clock', openingBid: 100, durationMs: 86_400_000, tags: ['clocks'] }
   const auction = await seller.createAuction(terms)
   const sealed = await seller.createAuction({ ...terms, format: 'sealed' })
-  const sale = await seller.createSale({ title: 'Spring' })
-  const lot = await seller.createLot(sale.id, { ...terms, lot: '1' })
+  const sale = await apiOf(seller).createSale({ body: { title: 'Spring' } })
+  const lot = await apiOf(seller).createLot({ id: sale.id, body: { ...terms, lot: '1' } })
   const ann = houseHttp(url, bidding)
   await ann.placeBid({ auctionId: auction.id, amount: 500 })
   await ann.enterSale(sale.id)
-  await operator.runMarket('/markets', { id: 'nyx', feesTo: 'house' })
-  await operator.runMarket('/books', { id: 'nyx:gold', base: 'GOLD', quote: 'USD' })
-  await operator.runMarket('/books/nyx:gold/phase', { phase: 'continuous' })
-  await operator.runMarket('/accounts', { marketId: 'nyx', subject: 'sam' })
+  await apiOf(operator).createMarket({ body: { id: 'nyx', feesTo: 'house' } })
+  await apiOf(operator).createBook({ body: { id: 'nyx:gold', base: 'GOLD', quote: 'USD' } })
+  await apiOf(operator).changePhase({ id: 'nyx:gold', body: { phase: 'continuous' } })
+  await apiOf(operator).configureAccount({ body: { marketId: 'nyx', subject: 'sam' } })
   for (const asset of ['USD', 'GOLD'])
-    await operator.runMarket('/transfers', {
-      id: asset,
-      marketId: 'nyx',
-      subject: 'sam',
-      asset,
-      amount: 1_000_000,
-      direction: 'deposit',
+    await apiOf(operator).moveFunds({
+      body: {
+        id: asset,
+        marketId: 'nyx',
+        subject: 'sam',
+        asset,
+        amount: 1_000_000,
+        direction: 'deposit',
+      },
     })
   const auctionIds = [auction.id, sealed.id, lot.id]
   const people = ['ann', 'sam']

@@ -1,5 +1,6 @@
 /** `npm run k8s:chaos`: kills Pods just before lots close, and audits the bids and notifications. Source: k8s/README.md. */
 import { parseArgs } from 'node:util'
+import { apiOf } from '../../clients/core/api/index.ts'
 import { isHttpUrl } from '../../lib/runtime/config.ts'
 import { recoveryMsDefault } from '../../protocol/auctions/recovery.ts'
 import { type DrillReport, fieldOf, judge, spreadsOf, summaryOf, warmUp } from '../../tests/chaos/drill.ts'
@@ -95,7 +96,7 @@ async function main(): Promise<number> {
 
   // The bidders shorten the recovery time, so that lots close between the kills.
   const operator = httpOver([url], anyServer([url]), await readOperatorToken(cluster))
-  const { recoveryMs = recoveryMsDefault } = (await operator.house()).settings
+  const { recoveryMs = recoveryMsDefault } = (await apiOf(operator).showHouse()).settings
   const interrupted = new Promise<never>((_, reject) => {
     for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => reject(new Error('interrupted')))
   })
@@ -104,7 +105,7 @@ async function main(): Promise<number> {
     console.log(isJson ? JSON.stringify(report) : summaryOf(report))
     return report.passed ? 0 : 1
   } finally {
-    await operator.configureHouse({ recoveryMs })
+    await apiOf(operator).configureHouse({ body: { recoveryMs } })
   }
 }
 

@@ -5,6 +5,7 @@
  * release-keep.ts packs the result. Source: docs/internals/spec.md COMPAT1.
  */
 import { randomUUID } from 'node:crypto'
+import { apiOf } from '../../clients/core/api/index.ts'
 import { houseHttp } from '../../tests/support/bidder.ts'
 import type { TestCluster } from '../../tests/support/cluster.ts'
 import { call, until } from '../../tests/support/processes.ts'
@@ -27,7 +28,9 @@ export async function keptSale(cluster: TestCluster): Promise<() => Promise<void
   const operator = houseHttp(url, cluster.operatorToken())
   const reason = 'to be kept'
   const increments = { CHF: [{ from: 0, step: 5 }] }
-  await operator.configureHouse({ archiveAfterMs: 1, outageExtensionMinMs: 6_000, increments, reason })
+  await apiOf(operator).configureHouse({
+    body: { archiveAfterMs: 1, outageExtensionMinMs: 6_000, increments, reason },
+  })
   const register = async (name: string) => {
     const { id, token } = await operator.registerBuyer({ name, interests: ['clocks', name] })
     return { id, token, http: houseHttp(url, token) }
@@ -56,9 +59,9 @@ export async function keptSale(cluster: TestCluster): Promise<() => Promise<void
   await call(url, 'POST', `/auctions/${bought}/buy-now`, { token: cid.token, body: {}, key: randomUUID() })
   await operator.manage(cancelled, 'cancel', { reason: 'withdrawn' })
   await operator.manage(paused, 'pause')
-  await operator.extend(extended, { byMs: 60_000 })
+  await apiOf(operator).extendAuction({ id: extended, body: { byMs: 60_000 } })
   await operator.removeBuyer(cid.id)
-  await operator.revokeTokens({ subject: cid.id })
+  await apiOf(operator).revokeTokens({ body: { subject: cid.id } })
   await until('what ended is archived', async () => {
     const status = await cluster.statusOf(cluster.nodes[0] as Station)
     return status?.state[0]?.auctions === runningCount

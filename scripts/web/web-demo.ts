@@ -6,6 +6,7 @@
  */
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { apiOf } from '../../clients/core/api/index.ts'
 import { isTourSale } from '../../protocol/sales/demo.ts'
 import { screens } from '../../tests/browser/views.ts'
 import { houseHttp } from '../../tests/support/bidder.ts'
@@ -33,7 +34,7 @@ await onStage({ house: ['--demo'] }, async (house, browser, startMs) => {
   const findLiveSale = async () =>
     (await http.sales()).sales.find((sale) => sale.mode === 'live' && !isTourSale(sale))
   await until('the live sale has its lots', async () => (await findLiveSale())?.lots === 10)
-  await page.goto(`${house.url}/#/sign-in/${(await http.createSignInCode()).code}`)
+  await page.goto(`${house.url}/#/sign-in/${(await apiOf(http).createSignInCode()).code}`)
   await page.locator('a[href^="#/manage/"]').first().waitFor()
   await page.goto(`${house.url}/#/sale/${(await findLiveSale())?.id}`)
   const prices = new Set<string>()

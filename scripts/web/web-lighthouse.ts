@@ -8,6 +8,7 @@ import { execFile } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { apiOf } from '../../clients/core/api/index.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { addLots, tokenFor } from '../../tests/browser/views.ts'
 import { houseHttp } from '../../tests/support/bidder.ts'
@@ -30,7 +31,7 @@ async function scorePage(url: string, reportFile: string): Promise<number[]> {
 await onStage({ browser: [`--remote-debugging-port=${port}`] }, async (house) => {
   const folder = outputFolder('lighthouse')
   const http = houseHttp(house.url, house.operatorToken())
-  const { id } = await http.createSale({ title: 'Spring sale', place: 'Lima' })
+  const { id } = await apiOf(http).createSale({ body: { title: 'Spring sale', place: 'Lima' } })
   await addLots(http, id, 40)
   const auctionId = lotIdOf(id, '1')
   for (const amount of [12_000, 15_000, 18_000]) {

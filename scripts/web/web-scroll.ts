@@ -5,6 +5,7 @@
  * Invariant: it fails if the wheel uncovers a gap, or the last lot is not reached. Source: docs/internals/checks.md, "Web pages".
  */
 
+import { apiOf } from '../../clients/core/api/index.ts'
 import { addLots, screens } from '../../tests/browser/views.ts'
 import { houseHttp } from '../../tests/support/bidder.ts'
 import { check, onStage } from './stage.ts'
@@ -37,7 +38,7 @@ const scrolling = `(async () => {
 
 await onStage({}, async (house, browser) => {
   const http = houseHttp(house.url, house.operatorToken())
-  const { id } = await http.createSale({ title: 'A very large sale' })
+  const { id } = await apiOf(http).createSale({ body: { title: 'A very large sale' } })
   await addLots(http, id, lots)
   for (const [screen, viewport] of Object.entries(screens)) {
     const page = await browser.newPage({ viewport })

@@ -2,13 +2,7 @@
 
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { apiOf } from '../../clients/core/api/index.ts'
-import { checkSavedCard, openCardSetup } from '../../clients/core/billing/cards.ts'
-import {
-  getInvoice,
-  issueInvoices,
-  listAllInvoices,
-  recordPayment,
-} from '../../clients/core/billing/invoices.ts'
+import { listAllInvoices, recordPayment } from '../../clients/core/billing/invoices.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import type { InvoiceBody } from '../../protocol/office/billing/invoices.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
@@ -58,27 +52,30 @@ describe.runIf(hasChromium())('card pages', () => {
     ;[house, browser] = await Promise.all([startHouse({ dataDir, env }), openChromium()])
     stripe.webhookUrl = `${house.url}/stripe/webhook`
     http = houseHttp(house.url, house.operatorToken())
-    saleId = (await http.createSale({ title: '<b>Clocks</b>', requiresCard: true })).id
+    saleId = (await apiOf(http).createSale({ body: { title: '<b>Clocks</b>', requiresCard: true } })).id
     for (const [name, card] of Object.entries(cardsByName) as [Name, string][]) {
       const person = { name, email: `${name.toLowerCase()}@example.org` }
       const { id } = await http.send<{ id: string }>('POST', '/buyers', person)
       tokens[name] = await tokenFor(house, id, 'bidder')
       const own = houseHttp(house.url, tokens[name])
       await own.enterSale(saleId)
-      stripe.submitPage((await openCardSetup(own, saleId)).url, card)
-      await checkSavedCard(own, saleId)
+      stripe.submitPage((await apiOf(own).openCardSetup({ id: saleId })).url, card)
+      await apiOf(own).checkSavedCard({ id: saleId })
       const auctionId = (
-        await http.createLot(saleId, {
-          lot: String(Object.keys(tokens).length),
-          title: 'Clock',
-          openingBid: 10_000,
-          durationMs: 600_000,
+        await apiOf(http).createLot({
+          id: saleId,
+          body: {
+            lot: String(Object.keys(tokens).length),
+            title: 'Clock',
+            openingBid: 10_000,
+            durationMs: 600_000,
+          },
         })
       ).id
       await own.placeBid({ auctionId, amount: 10_000 })
       await http.manage(auctionId, 'close')
     }
-    for (const invoice of (await issueInvoices(http, saleId, { send: false })).invoices)
+    for (const invoice of (await apiOf(http).issueInvoices({ id: saleId, body: { send: false } })).invoices)
       invoices[invoice.name as Name] = invoice
     office = await open(house.operatorToken(), `manage/${saleId}/invoices`, 'desktop')
   })
@@ -140,7 +137,7 @@ describe.runIf(hasChromium())('card pages', () => {
     await findButton(page, /^Pay/).click()
     await enterCard(page, testCards.needs3ds)
     await expect
-      .poll(async () => (await getInvoice(http, invoices.Cleo.id)).status, { timeout: 60_000 })
+      .poll(async () => (await apiOf(http).getInvoice({ id: invoices.Cleo.id })).status, { timeout: 60_000 })
       .toBe('paid')
   })
 
@@ -217,14 +214,14 @@ describe.runIf(hasChromium())('card pages', () => {
 
   /** Sells one lot to a buyer in a new sale, and opens its invoice. */
   async function sell(name: Name, amount: number, terms: object = {}, consignor?: string) {
-    const { id } = await http.createSale({ title: 'Vases', ...terms })
+    const { id } = await apiOf(http).createSale({ body: { title: 'Vases', ...terms } })
     const own = houseHttp(house.url, tokens[name])
     await own.enterSale(id)
     const lot = { lot: '1', title: 'Vase', openingBid: amount, durationMs: 600_000 }
-    await http.createLot(id, { ...lot, ...(consignor && { private: { consignor } }) })
+    await apiOf(http).createLot({ id, body: { ...lot, ...(consignor && { private: { consignor } }) } })
     await own.placeBid({ auctionId: lotIdOf(id, '1'), amount })
     await http.manage(lotIdOf(id, '1'), 'close')
-    const invoiceId = (await issueInvoices(http, id, { send: false })).invoices[0]?.id ?? ''
+    const invoiceId = (await apiOf(http).issueInvoices({ id, body: { send: false } })).invoices[0]?.id ?? ''
     await office.goto(`${house.url}/#/manage/${invoiceId}/invoice`)
     return { id, invoiceId }
   }
@@ -265,12 +262,20 @@ describe.runIf(hasChromium())('card pages', () => {
   })
 
   test('INVOICE23 a sale is called off, and all its deposits are paid back', async () => {
-    const { id } = await http.createSale({ title: 'Boats', deposit: { least: 50_000, multiple: 10 } })
-    await http.createLot(id, { lot: '1', title: 'Boat', openingBid: 11_000, durationMs: 600_000 })
+    const { id } = await apiOf(http).createSale({
+      body: { title: 'Boats', deposit: { least: 50_000, multiple: 10 } },
+    })
+    await apiOf(http).createLot({
+      id,
+      body: { lot: '1', title: 'Boat', openingBid: 11_000, durationMs: 600_000 },
+    })
     for (const name of ['Ada', 'Ben'] as const) {
       const { bidderId } = invoices[name]
       await houseHttp(house.url, tokens[name]).enterSale(id)
-      await http.recordDeposit(id, { bidderId, kind: 'received', amount: 50_000, reference: name })
+      await apiOf(http).recordDeposit({
+        id,
+        body: { bidderId, kind: 'received', amount: 50_000, reference: name },
+      })
     }
     await office.goto(`${house.url}/#/manage/${id}`)
     await office.getByText('Change the date, copy, rehearse and more').click()
@@ -343,13 +348,21 @@ describe.runIf(hasChromium())('card pages', () => {
     await http.send('POST', `/invoices/${debt.invoiceId}/write-off`, { reason: 'Gone away' })
     const loss = await sell('Dan', 50_000, { title: 'Loss' })
     await recordPayment(http, loss.invoiceId, { amount: 50_000, method: 'cash' })
-    const { bidderId, lines } = await getInvoice(http, loss.invoiceId)
+    const { bidderId, lines } = await apiOf(http).getInvoice({ id: loss.invoiceId })
     const lost = { lineId: lines[0]?.id, lost: true, reason: 'Dropped' }
     await http.send('POST', `/invoices/${loss.invoiceId}/credit-notes`, lost)
-    const { id } = await http.createSale({ title: 'Cars', deposit: { least: 20_000, multiple: 10 } })
+    const { id } = await apiOf(http).createSale({
+      body: { title: 'Cars', deposit: { least: 20_000, multiple: 10 } },
+    })
     await houseHttp(house.url, tokens.Dan).enterSale(id)
-    await http.recordDeposit(id, { bidderId, kind: 'received', amount: 20_000, reference: 'in' })
-    await http.createLot(id, { lot: '1', title: 'Car', openingBid: 11_000, durationMs: 600_000 })
+    await apiOf(http).recordDeposit({
+      id,
+      body: { bidderId, kind: 'received', amount: 20_000, reference: 'in' },
+    })
+    await apiOf(http).createLot({
+      id,
+      body: { lot: '1', title: 'Car', openingBid: 11_000, durationMs: 600_000 },
+    })
     await http.manage(lotIdOf(id, '1'), 'close')
 
     const page = await open(tokens.Dan, `invoice/${debt.invoiceId}`, 'phone')
@@ -392,10 +405,13 @@ describe.runIf(hasChromium())('card pages', () => {
   test('INVOICE20 a bill asks for a written-off debt, and lists a credit as a separate refund', async () => {
     const { id, invoiceId } = await sell('Ada', 30_000, { title: 'Jugs' })
     await recordPayment(http, invoiceId, { amount: 30_000, method: 'cash' })
-    await http.createLot(id, { lot: '2', title: 'Jug', openingBid: 10_000, durationMs: 600_000 })
+    await apiOf(http).createLot({
+      id,
+      body: { lot: '2', title: 'Jug', openingBid: 10_000, durationMs: 600_000 },
+    })
     await houseHttp(house.url, tokens.Ada).placeBid({ auctionId: lotIdOf(id, '2'), amount: 10_000 })
     await http.manage(lotIdOf(id, '2'), 'close')
-    const debt = (await issueInvoices(http, id, { send: false })).invoices.at(-1)
+    const debt = (await apiOf(http).issueInvoices({ id, body: { send: false } })).invoices.at(-1)
     await http.send('POST', `/invoices/${debt?.id}/write-off`, { reason: 'Gone away' })
     await http.send('POST', `/invoices/${invoiceId}/credit-notes`, { amount: 3_000, reason: 'Chipped' })
 
@@ -420,10 +436,13 @@ describe.runIf(hasChromium())('card pages', () => {
   test('INVOICE22 the office suggests a refund of only what another lot does not need', async () => {
     const { id, invoiceId } = await sell('Cleo', 30_000)
     const card = await payByCard(invoiceId)
-    await http.createLot(id, { lot: '2', title: 'Rug', openingBid: 20_000, durationMs: 600_000 })
+    await apiOf(http).createLot({
+      id,
+      body: { lot: '2', title: 'Rug', openingBid: 20_000, durationMs: 600_000 },
+    })
     await houseHttp(house.url, tokens.Cleo).placeBid({ auctionId: lotIdOf(id, '2'), amount: 20_000 })
     await http.manage(lotIdOf(id, '2'), 'close')
-    const { lines } = await getInvoice(http, invoiceId)
+    const { lines } = await apiOf(http).getInvoice({ id: invoiceId })
     await http.send('POST', `/purchases/${lines[0]?.purchaseId}/void`, { reason: 'Wrong lot' })
     await office.reload()
     await waitForText(office.locator('.invoice-balance'), '$100.00')
@@ -440,7 +459,7 @@ describe.runIf(hasChromium())('card pages', () => {
     await inspect(office, 'under-review')
     await findLink(office, 'Decide in Payment problems').click()
     await resolve('Refunded in Stripe’s dashboard: Cleo', 'credit')
-    expect(await getInvoice(http, invoiceId)).toMatchObject({ credited: 5_000, balance: 0 })
+    expect(await apiOf(http).getInvoice({ id: invoiceId })).toMatchObject({ credited: 5_000, balance: 0 })
   })
 
   test('ROOM12 an invoice shows a payment that arrives before its page is subscribed', async () => {

@@ -1,6 +1,7 @@
 /** An organiser prepares, publishes and corrects a catalogue in Chromium, by its visible labels. */
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import { detailsOf } from '../../protocol/auctions/lot-details.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
@@ -56,7 +57,7 @@ async function submit(page: Page, button: string): Promise<void> {
 }
 
 test.runIf(here)('an organiser prepares a draft, previews it and publishes it', async () => {
-  await http.configureHouse({ timeZone: 'America/Lima' })
+  await apiOf(http).configureHouse({ body: { timeZone: 'America/Lima' } })
   const day = new Date(Date.now() + 3 * 86_400_000).toISOString().slice(0, 10)
   const page = await open('office/new-sale')
   await page.getByText('More options').click()
@@ -94,7 +95,7 @@ test.runIf(here)('an organiser prepares a draft, previews it and publishes it', 
   await fill(page, { 'Opening bid': '$1,200.50' })
   await submit(page, 'Save and close')
   const readWidths = async () =>
-    detailsOf((await http.auctionTerms(lotIdOf(id, '1'))).item).images?.map(({ width }) => width)
+    detailsOf((await apiOf(http).showTerms({ id: lotIdOf(id, '1') })).item).images?.map(({ width }) => width)
   expect(await readWidths()).toEqual([192, 512])
 
   await findLink(page, 'Catalogue').click()
@@ -131,7 +132,7 @@ test.runIf(here)('an organiser prepares a draft, previews it and publishes it', 
     { title: 'Spa day', openingBid: 120_050, closesAt, item: { 'Valid until': 'June' } },
     { id: lotIdOf(id, '1A'), title: 'Quilt', closesAt: closesAt + 30_000 },
   ])
-  expect((await http.auctionTerms(lotIdOf(id, '1'))).private).toEqual({ donor: 'Pat Example' })
+  expect((await apiOf(http).showTerms({ id: lotIdOf(id, '1') })).private).toEqual({ donor: 'Pat Example' })
 
   for (const [button, name] of [
     ['Download as Excel', 'Gala.xlsx'],
@@ -161,8 +162,11 @@ test.runIf(here)('an organiser prepares a draft, previews it and publishes it', 
 })
 
 test.runIf(here)('the table saves the good rows, and keeps what was typed in the others', async () => {
-  const { id } = await http.createSale({ title: 'Clocks' })
-  await http.batchLots(id, { lots: Array.from({ length: 51 }, (_, at) => sampleLot(at + 1)) })
+  const { id } = await apiOf(http).createSale({ body: { title: 'Clocks' } })
+  await apiOf(http).batchLots({
+    id,
+    body: { lots: Array.from({ length: 51 }, (_, at) => sampleLot(at + 1)) },
+  })
   const page = await open(`manage/${id}/catalogue`)
   await openMore(page)
   await findButton(page, 'Edit in a table').click()
@@ -183,7 +187,7 @@ test.runIf(here)('the table saves the good rows, and keeps what was typed in the
   await cell('Reserve, lot 1').fill('500')
   await findButton(page, 'Save changes').click()
   await waitForText(page, 'Lots saved: 2.')
-  const { lots } = await http.catalogue(id, { limit: 51 })
+  const { lots } = await apiOf(http).listCatalogue({ id, query: { limit: 51 } })
   expect([lots[0], lots[1], lots[50]]).toMatchObject([
     { reserve: 50_000 },
     { private: { consignor: 'Ann', location: 'Shelf 4' } },
@@ -209,7 +213,7 @@ test.runIf(here)('a correction after a bid needs a reason, and keeps another per
   await findButton(page, 'Save').click()
   await waitForText(page, 'Someone else changed this while you were editing: Title.')
   await submit(page, 'Save')
-  expect(await http.auctionTerms(id)).toMatchObject({
+  expect(await apiOf(http).showTerms({ id })).toMatchObject({
     title: 'A clock',
     reserve: 80_000,
     item: { description: { en: 'About 1920.', es: sampleLot(1).item.description.es } },
@@ -218,23 +222,23 @@ test.runIf(here)('a correction after a bid needs a reason, and keeps another per
 })
 
 test.runIf(here)('the form reports and keeps another person’s edit of a private field', async () => {
-  const { id } = await http.createSale({ title: 'Clocks' })
-  await http.batchLots(id, { lots: [sampleLot(1)] })
+  const { id } = await apiOf(http).createSale({ body: { title: 'Clocks' } })
+  await apiOf(http).batchLots({ id, body: { lots: [sampleLot(1)] } })
   const page = await open(`edit/${lotIdOf(id, '1')}`)
   await fill(page, { Donor: 'Pat' })
   await http.editAuction(lotIdOf(id, '1'), { private: { location: 'Shelf 4' } })
   await findButton(page, 'Save').click()
   await waitForText(page, 'Someone else changed this while you were editing: Storage location.')
   await submit(page, 'Save')
-  expect(await http.auctionTerms(lotIdOf(id, '1'))).toMatchObject({
+  expect(await apiOf(http).showTerms({ id: lotIdOf(id, '1') })).toMatchObject({
     version: 1,
     private: { donor: 'Pat', location: 'Shelf 4' },
   })
 })
 
 test.runIf(here)('an open lot page drops the old bids when the number is used again', async () => {
-  const { id } = await http.createSale({ title: 'Clocks' })
-  await http.batchLots(id, { lots: [sampleLot(1)] })
+  const { id } = await apiOf(http).createSale({ body: { title: 'Clocks' } })
+  await apiOf(http).batchLots({ id, body: { lots: [sampleLot(1)] } })
   const auctionId = lotIdOf(id, '1')
   const bidder = houseHttp(house.url, await tokenFor(house, 'ann', 'bidder'))
   await bidder.enterSale(id)
@@ -244,7 +248,7 @@ test.runIf(here)('an open lot page drops the old bids when the number is used ag
   await bids.waitFor()
   await http.manage(auctionId, 'cancel', {})
   await waitForText(page, /cancelled|withdrawn/i)
-  await http.batchLots(id, { lots: [{ ...sampleLot(1), title: 'Woollen rug' }] })
+  await apiOf(http).batchLots({ id, body: { lots: [{ ...sampleLot(1), title: 'Woollen rug' }] } })
   await waitForText(page, 'Woollen rug')
   await waitForText(page.getByRole('region', { name: 'Bids', exact: true }), 'No bids yet')
   await expect.poll(() => bids.count()).toBe(0)

@@ -38,7 +38,7 @@ afterAll(async () => {
 })
 
 const createSale = () =>
-  http.createSale({ title: 'Barn sale', draft: true, closesAt: Date.now() + 86_400_000 })
+  apiOf(http).createSale({ body: { title: 'Barn sale', draft: true, closesAt: Date.now() + 86_400_000 } })
 
 async function openCatalogue() {
   const { id } = await createSale()
@@ -60,7 +60,7 @@ async function addLot(page: Page, title: string): Promise<void> {
 
 /** Each lot as its number, its title and the count of its pictures. */
 const listLots = async (id: SaleId) =>
-  (await http.catalogue(id)).lots.map(
+  (await apiOf(http).listCatalogue({ id })).lots.map(
     ({ item, lot, title }) => `${lot} ${title} ${detailsOf(item).images?.length ?? 0}`,
   )
 
@@ -117,7 +117,7 @@ test.runIf(here)(
 
     await waitForText(page, 'Lot 2 was added.')
     expect(await listLots(id)).toEqual(['1 Oak table 1', '2 Milk churn 1'])
-    expect(await http.auctionTerms(lotIdOf(id, '2'))).toMatchObject({
+    expect(await apiOf(http).showTerms({ id: lotIdOf(id, '2') })).toMatchObject({
       openingBid: 500,
       private: { consignor: 'Mill House' },
     })
@@ -146,7 +146,8 @@ test.runIf(here)(
     await waitForText(page, 'Waiting to send: 3 lots, 3 pictures.')
     await expect.poll(() => countStoredLots(page)).toBe(4)
     await keepScreenshot(page, 'cataloguing/waiting')
-    for (const lot of ['1', '50']) await http.createLot(id, { lot, title: 'Theirs', openingBid: 100 })
+    for (const lot of ['1', '50'])
+      await apiOf(http).createLot({ id, body: { lot, title: 'Theirs', openingBid: 100 } })
 
     const restoreUploads = await cutUploads(page)
     await page.context().setOffline(false)
@@ -179,7 +180,7 @@ test.runIf(here)('PICTURE7 the office has its code for uploads before the first 
 
 test.runIf(here)('a picture for an existing lot waits too', async () => {
   const { id, page } = await openCatalogue()
-  await http.createLot(id, { lot: '1', title: 'Plough', openingBid: 100 })
+  await apiOf(http).createLot({ id, body: { lot: '1', title: 'Plough', openingBid: 100 } })
   await findButton(page, 'Plough').click()
   const restoreUploads = await cutUploads(page)
   await page.getByLabel('Add pictures').setInputFiles(photo)
@@ -210,7 +211,7 @@ test.runIf(here)(
     // The server gets the first lot under another key, as if it had forgotten this one, and the page hears nothing more.
     let hasArrived = false
     await device.route('**/sales/*/lots', async (route) => {
-      if (!hasArrived) await http.createLot(id, route.request().postDataJSON())
+      if (!hasArrived) await apiOf(http).createLot({ id, body: route.request().postDataJSON() })
       hasArrived = true
     })
     for (const title of ['Anvil', 'Bellows', 'Bellows']) await addLot(page, title)
@@ -278,7 +279,8 @@ async function addLotWithoutPicture(page: Page, title: string): Promise<void> {
   await expect.poll(() => page.getByLabel('Title').inputValue()).toBe('')
 }
 
-const listPrivateFields = async (id: SaleId) => (await http.catalogue(id)).lots.map((lot) => lot.private)
+const listPrivateFields = async (id: SaleId) =>
+  (await apiOf(http).listCatalogue({ id })).lots.map((lot) => lot.private)
 
 test.runIf(here).each(['late', 'lost'])(
   'two identical lots without pictures both count, although the request for one is %s',
@@ -317,7 +319,7 @@ test.runIf(here)('a lot without pictures counts once after a lost response and a
   // The server gets the lot under another key, as if it had forgotten this one.
   let hasArrived = false
   await page.route('**/sales/*/lots', async (route) => {
-    if (!hasArrived) await http.createLot(id, route.request().postDataJSON())
+    if (!hasArrived) await apiOf(http).createLot({ id, body: route.request().postDataJSON() })
     hasArrived = true
   })
   await addLotWithoutPicture(page, 'Anvil')
@@ -393,8 +395,11 @@ test.runIf(here)('lots whose cataloguer was removed, or whose draft was deleted,
 
   // The new sale has another currency and no closing time, and its first number is taken.
   await http.send('DELETE', `/sales/${first.id}`)
-  const second = await http.createSale({ title: 'Tokyo', draft: true, currency: 'JPY' })
-  await http.createLot(second.id, { lot: '1', title: 'Vase', openingBid: 100, durationMs: 600_000 })
+  const second = await apiOf(http).createSale({ body: { title: 'Tokyo', draft: true, currency: 'JPY' } })
+  await apiOf(http).createLot({
+    id: second.id,
+    body: { lot: '1', title: 'Vase', openingBid: 100, durationMs: 600_000 },
+  })
   restoreUploads()
   await waitForText(page, 'Refused: 2.')
   await keepScreenshot(page, 'cataloguing/sale-deleted')
@@ -414,6 +419,8 @@ test.runIf(here)('lots whose cataloguer was removed, or whose draft was deleted,
   await keepScreenshot(page, 'cataloguing/other-currency-form')
   await findButton(page, 'Save and close').click()
   await expect.poll(() => listLots(second.id)).toEqual(['1 Vase 0', '2 Bellows 1'])
-  expect((await http.catalogue(second.id)).lots.map(({ openingBid }) => openingBid)).toEqual([100, 800])
+  expect(
+    (await apiOf(http).listCatalogue({ id: second.id })).lots.map(({ openingBid }) => openingBid),
+  ).toEqual([100, 800])
   await page.close()
 })

@@ -1,12 +1,7 @@
 /** The checkout screen and the invoice pages in Chromium. The gala journey covers the main path and a server crash. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import {
-  getInvoice,
-  issueInvoices,
-  listAllInvoices,
-  recordPayment,
-} from '../../clients/core/billing/invoices.ts'
-import { correctPurchase } from '../../clients/core/billing/resale.ts'
+import { apiOf } from '../../clients/core/api/index.ts'
+import { listAllInvoices, recordPayment } from '../../clients/core/billing/invoices.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import type { PurchaseRecordsBody } from '../../protocol/office/billing/purchases.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
@@ -71,7 +66,10 @@ describe.runIf(hasChromium())('checkout and invoices', () => {
     const { id, token } = buyer ?? (await houseHttp(house.url).registerBuyer({ name }))
     const own = houseHttp(house.url, token)
     await own.enterSale(saleId)
-    await http.createLot(saleId, { lot, title: `<b>Clock</b> ${lot}`, openingBid, durationMs: 600_000 })
+    await apiOf(http).createLot({
+      id: saleId,
+      body: { lot, title: `<b>Clock</b> ${lot}`, openingBid, durationMs: 600_000 },
+    })
     await own.placeBid({ auctionId: lotIdOf(saleId, lot), amount: openingBid })
     await http.manage(lotIdOf(saleId, lot), 'close')
     return { id, token: token as string }
@@ -83,7 +81,7 @@ describe.runIf(hasChromium())('checkout and invoices', () => {
       taxBasisPoints: 887.5,
       taxOn: 'both' as const,
     }
-    const { id } = await http.createSale({ title: 'Clocks', charges })
+    const { id } = await apiOf(http).createSale({ body: { title: 'Clocks', charges } })
     await sell(id, '1', 1_000, 'Ann Lee')
     const buyer = await sell(id, '2', 10_000, 'Bo Lee')
     const page = await open(house.operatorToken(), `manage/${id}/checkout`, 'desktop')
@@ -150,12 +148,14 @@ describe.runIf(hasChromium())('checkout and invoices', () => {
   })
 
   test('a refund after a correction leaves the money that the buyer’s lots need', async () => {
-    const { id } = await http.createSale({
-      title: 'Clocks',
-      charges: { taxBasisPoints: 1_000, taxOn: 'both' },
+    const { id } = await apiOf(http).createSale({
+      body: {
+        title: 'Clocks',
+        charges: { taxBasisPoints: 1_000, taxOn: 'both' },
+      },
     })
     const buyer = await sell(id, '1', 10_000, 'Ann Lee')
-    const invoiceId = (await issueInvoices(http, id)).invoices[0]?.id ?? ''
+    const invoiceId = (await apiOf(http).issueInvoices({ id })).invoices[0]?.id ?? ''
     await recordPayment(http, invoiceId, { amount: 11_000, method: 'cash' })
     const page = await open(house.operatorToken(), `manage/${id}/results`, 'desktop')
     await findButton(page, 'Change lot 1').click()
@@ -181,11 +181,13 @@ describe.runIf(hasChromium())('checkout and invoices', () => {
   })
 
   test('a returned lot is credited and refunded, and its buyer sees both in Spanish', async () => {
-    const { id } = await http.createSale({ title: 'Clocks', currency: 'JPY' })
+    const { id } = await apiOf(http).createSale({ body: { title: 'Clocks', currency: 'JPY' } })
     const buyer = await sell(id, '1', 3_000, 'ليلى حسن')
     await sell(id, '2', 500, '', buyer)
     await sell(id, '3', 700, 'Unpaid')
-    const invoice = (await issueInvoices(http, id)).invoices.find(({ bidderId }) => bidderId === buyer.id)
+    const invoice = (await apiOf(http).issueInvoices({ id })).invoices.find(
+      ({ bidderId }) => bidderId === buyer.id,
+    )
     const { id: invoiceId = '', number = '' } = invoice ?? {}
     await recordPayment(http, invoiceId, { amount: 3_500, method: 'transfer' })
     const page = await open(house.operatorToken(), `manage/${id}/invoices`, 'desktop')
@@ -202,7 +204,11 @@ describe.runIf(hasChromium())('checkout and invoices', () => {
     await submitDialog(page, {}, 'Record refund')
     await waitForBalance(page, '¥0')
     await inspect(page, 'staff-invoice')
-    expect(await getInvoice(http, invoiceId)).toMatchObject({ credited: 500, refunded: 500, balance: 0 })
+    expect(await apiOf(http).getInvoice({ id: invoiceId })).toMatchObject({
+      credited: 500,
+      refunded: 500,
+      balance: 0,
+    })
 
     const phone = await open(buyer.token, 'bids', 'phone', 'es-ES')
     await waitForText(phone, 'Compra anulada')
@@ -225,7 +231,7 @@ describe.runIf(hasChromium())('checkout and invoices', () => {
       taxBasisPoints: 1_000,
       taxOn: 'both' as const,
     }
-    const { id } = await http.createSale({ title: 'Clocks', charges })
+    const { id } = await apiOf(http).createSale({ body: { title: 'Clocks', charges } })
     await sell(id, '1', 10_000, 'Ann Wrong')
     await sell(id, '2', 10_000, 'Bo Right')
     const page = await open(house.operatorToken(), `manage/${id}/checkout`, 'desktop')
@@ -273,10 +279,10 @@ describe.runIf(hasChromium())('checkout and invoices', () => {
   })
 
   test('the desk and the invoice warn about a held lot, but not about a released one', async () => {
-    const { id } = await http.createSale({ title: 'Vases' })
+    const { id } = await apiOf(http).createSale({ body: { title: 'Vases' } })
     await sell(id, '1', 10_000, 'Dee Dealer')
     await sell(id, '2', 10_000, 'Hal Held')
-    await issueInvoices(http, id, {})
+    await apiOf(http).issueInvoices({ id })
     const invoices = await listAllInvoices(http, id)
     const [released, held] = invoices.map(({ lines }) => lines[0]?.id)
     await http.send('POST', `/purchases/${released}/release`, {})
@@ -310,7 +316,7 @@ describe.runIf(hasChromium())('checkout and invoices', () => {
   })
 
   test('a payout that was keyed wrongly is undone', async () => {
-    const { id } = await http.createSale({ title: 'Clocks' })
+    const { id } = await apiOf(http).createSale({ body: { title: 'Clocks' } })
     await http.send('POST', '/consignors', { name: 'Cleo', commission: { bands: [] } })
     await sell(id, '1', 1_000, 'Ann')
     await http.send('PATCH', `/auctions/${lotIdOf(id, '1')}`, { private: { consignor: 'Cleo' } })
@@ -326,11 +332,14 @@ describe.runIf(hasChromium())('checkout and invoices', () => {
   })
 
   test('a lot that was corrected to another buyer is no longer called won', async () => {
-    const { id } = await http.createSale({ title: 'Clocks' })
+    const { id } = await apiOf(http).createSale({ body: { title: 'Clocks' } })
     const wrong = await sell(id, '1', 1_000, 'Wrong')
     const right = await sell(id, '2', 1_000, 'Right')
     const { purchases } = await http.get<PurchaseRecordsBody>(`/auctions/${lotIdOf(id, '1')}/purchases`)
-    await correctPurchase(http, purchases[0]?.id ?? '', { reason: 'Wrong paddle', paddle: 2, price: 1_200 })
+    await apiOf(http).correctPurchase({
+      id: purchases[0]?.id ?? '',
+      body: { reason: 'Wrong paddle', paddle: 2, price: 1_200 },
+    })
     for (const address of [`sale/${id}`, `auction/${lotIdOf(id, '1')}`]) {
       const page = await open(wrong.token, address, 'phone')
       await waitForText(page, 'Purchase cancelled')

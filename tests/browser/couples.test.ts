@@ -1,6 +1,6 @@
 /** A couple with one e-mail address bids from two phones, and gets one bill. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { issueInvoices } from '../../clients/core/billing/invoices.ts'
+import { apiOf } from '../../clients/core/api/index.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
@@ -63,8 +63,10 @@ async function link(office: Page): Promise<void> {
 
 test.runIf(here)('staff link a couple who have bid against each other, and both phones follow', async () => {
   const http = houseHttp(house.url, house.operatorToken())
-  const { id } = await http.createSale({ title: 'Gala', mode: 'silent', closesAt: Date.now() + 3_600_000 })
-  await http.createLot(id, { lot: '1', title: 'Wine', openingBid: 4_000 })
+  const { id } = await apiOf(http).createSale({
+    body: { title: 'Gala', mode: 'silent', closesAt: Date.now() + 3_600_000 },
+  })
+  await apiOf(http).createLot({ id, body: { lot: '1', title: 'Wine', openingBid: 4_000 } })
   const auctionId = lotIdOf(id, '1')
   async function join(name: string, amount: number): Promise<Page> {
     const { token = '' } = await houseHttp(house.url).registerBuyer({ name, email: 'lees@example.org' })
@@ -90,7 +92,7 @@ test.runIf(here)('staff link a couple who have bid against each other, and both 
   await waitForText(bob, 'You are in the lead')
   await bob.reload()
   await waitForText(bob, 'You are in the lead')
-  const [holder] = (await http.paddles(id)).paddles
+  const [holder] = (await apiOf(http).listPaddles({ id })).paddles
   await http.send('POST', `/sales/${id}/arrivals`, { bidderId: holder?.bidderId, paddle: 130 })
   for (const phone of [ann, bob]) await waitForText(phone, 'Paddle 130 is ready')
   await keepScreenshot(bob, 'couples/partner', { fullPage: true })
@@ -100,7 +102,7 @@ test.runIf(here)('staff link a couple who have bid against each other, and both 
     await waitForText(phone, /You won/)
     await phone.goto(`${house.url}/#/bids`)
   }
-  expect((await issueInvoices(http, id)).invoices).toMatchObject([{ total: 4_000 }])
+  expect((await apiOf(http).issueInvoices({ id })).invoices).toMatchObject([{ total: 4_000 }])
   for (const phone of [ann, bob]) await waitForText(phone, 'INV-000001')
   await keepScreenshot(bob, 'couples/bill', { fullPage: true })
 
@@ -124,9 +126,11 @@ test.runIf(here)('staff link a couple who have bid against each other, and both 
 
 test.runIf(here)('INVOICE23 a couple’s checkout page pays back the partner’s deposit', async () => {
   const http = houseHttp(house.url, house.operatorToken())
-  const { id } = await http.createSale({ title: 'Cars', deposit: { least: 7_000, multiple: 10 } })
+  const { id } = await apiOf(http).createSale({
+    body: { title: 'Cars', deposit: { least: 7_000, multiple: 10 } },
+  })
   for (const name of ['Hal Stone', 'Wen Ito']) await http.send('POST', '/people', { name, saleId: id })
-  const [withId, bidderId] = (await http.paddles(id)).paddles.map((one) => one.bidderId)
+  const [withId, bidderId] = (await apiOf(http).listPaddles({ id })).paddles.map((one) => one.bidderId)
   await http.send('POST', `/sales/${id}/deposits`, {
     bidderId,
     kind: 'received',
@@ -134,7 +138,10 @@ test.runIf(here)('INVOICE23 a couple’s checkout page pays back the partner’s
     reference: 'in',
   })
   await http.send('POST', `/sales/${id}/links`, { bidderId, withId })
-  await http.createLot(id, { lot: '1', title: 'Car', openingBid: 11_000, durationMs: 600_000 })
+  await apiOf(http).createLot({
+    id,
+    body: { lot: '1', title: 'Car', openingBid: 11_000, durationMs: 600_000 },
+  })
   await http.manage(lotIdOf(id, '1'), 'close')
 
   const office = await open(house.operatorToken(), `manage/${id}/checkout`, screens.desktop)
@@ -152,13 +159,15 @@ test.runIf(here)('INVOICE23 a couple’s checkout page pays back the partner’s
 
 test.runIf(here)('after a link is undone, a guest’s bids leave out what the former partner won', async () => {
   const http = houseHttp(house.url, house.operatorToken())
-  const { id } = await http.createSale({ title: 'Fair', mode: 'silent', closesAt: Date.now() + 3_600_000 })
+  const { id } = await apiOf(http).createSale({
+    body: { title: 'Fair', mode: 'silent', closesAt: Date.now() + 3_600_000 },
+  })
   const tokens: string[] = []
   for (const [lot, title] of [
     ['1', 'Vase'],
     ['2', 'Rug'],
   ] as const) {
-    await http.createLot(id, { lot, title, openingBid: 4_000 })
+    await apiOf(http).createLot({ id, body: { lot, title, openingBid: 4_000 } })
     const { token = '' } = await houseHttp(house.url).registerBuyer({
       name: `Guest ${lot}`,
       email: `guest${lot}@example.org`,
@@ -167,7 +176,7 @@ test.runIf(here)('after a link is undone, a guest’s bids leave out what the fo
     await houseHttp(house.url, token).placeBid({ auctionId: lotIdOf(id, lot), amount: 4_000 })
     tokens.push(token)
   }
-  const [holder, partner] = (await http.paddles(id)).paddles
+  const [holder, partner] = (await apiOf(http).listPaddles({ id })).paddles
   await http.send('POST', `/sales/${id}/links`, { bidderId: partner?.bidderId, withId: holder?.bidderId })
   for (const lot of ['1', '2']) await http.manage(lotIdOf(id, lot), 'close')
   const phone = await open(tokens[1] ?? '', 'bids', screens.phone)
@@ -186,7 +195,9 @@ test.runIf(here)(
   'each partner pays a part by card, and keeps the receipt after the link is undone',
   async () => {
     const http = houseHttp(house.url, house.operatorToken())
-    const { id } = await http.createSale({ title: 'Ball', mode: 'silent', closesAt: Date.now() + 3_600_000 })
+    const { id } = await apiOf(http).createSale({
+      body: { title: 'Ball', mode: 'silent', closesAt: Date.now() + 3_600_000 },
+    })
     async function join(name: string) {
       const { id: bidderId, token = '' } = await houseHttp(house.url).registerBuyer({
         name,

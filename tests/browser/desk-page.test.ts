@@ -1,6 +1,7 @@
 /** The auctioneer's desk in Chromium: a clerk runs a sale with the keyboard, and a second screen follows. */
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
@@ -44,19 +45,24 @@ async function openSale(mode?: 'live', terms: object = {}) {
   await vouchFor(operator, 'abe')
   const token = await tokenOf('abe', 'seller')
   const seller = houseHttp(house.url, token)
-  const sale = await seller.createSale({
-    title: 'Clocks',
-    currency: 'EUR',
-    ...(mode ? { mode } : { needsApproval: true }),
-    ...terms,
+  const sale = await apiOf(seller).createSale({
+    body: {
+      title: 'Clocks',
+      currency: 'EUR',
+      ...(mode ? { mode } : { needsApproval: true }),
+      ...terms,
+    },
   })
   for (let lot = 1; lot <= lotCount; lot++)
-    await seller.createLot(sale.id, {
-      lot: String(lot),
-      title: `Clock ${lot}`,
-      tags: [],
-      openingBid: 10_000,
-      ...(mode ? lot === 4 && { reserve: 15_000 } : { durationMs: dayMs, opensAt: Date.now() + dayMs }),
+    await apiOf(seller).createLot({
+      id: sale.id,
+      body: {
+        lot: String(lot),
+        title: `Clock ${lot}`,
+        tags: [],
+        openingBid: 10_000,
+        ...(mode ? lot === 4 && { reserve: 15_000 } : { durationMs: dayMs, opensAt: Date.now() + dayMs }),
+      },
     })
   const ann = houseHttp(house.url, await tokenOf('ann', 'bidder'))
   for (const bidder of [ann, houseHttp(house.url, await tokenOf('bob', 'bidder'))])
@@ -70,7 +76,7 @@ async function openSale(mode?: 'live', terms: object = {}) {
     ann,
     bidOnline: (lot: number, amount: number) => ann.placeBid({ auctionId: idOf(lot), amount, kind: 'exact' }),
     listPurchases: async () =>
-      (await seller.purchases(sale.id)).purchases.map(({ lot, hammerPrice, paddle }) => [
+      (await apiOf(seller).listPurchases({ id: sale.id })).purchases.map(({ lot, hammerPrice, paddle }) => [
         lot,
         hammerPrice,
         paddle,
@@ -222,7 +228,10 @@ test.runIf(here)('CLERK4, CLERK12, UNDO4 and LIVE14 the clerk follows the auctio
   await write(2, { kind: 'telephone', amount: 30_000 })
   await write(4, { amount: 14_000 })
   const { desk, complaints } = await openDesk(sale)
-  await sale.seller.createLot(sale.saleId, { lot: '2A', title: 'A late clock', tags: [], openingBid: 100 })
+  await apiOf(sale.seller).createLot({
+    id: sale.saleId,
+    body: { lot: '2A', title: 'A late clock', tags: [], openingBid: 100 },
+  })
   await waitForText(desk, 'A late clock')
 
   // A slip, two more bids, and a split increment.
@@ -270,9 +279,9 @@ test.runIf(here)(
   async () => {
     const { ann, idOf, saleId, seller, token } = await openSale('live')
     const { desk: page, complaints } = await openDesk({ saleId, token })
-    await seller.direct(idOf(1), 'open', {})
+    await apiOf(seller).openLot({ id: idOf(1) })
     await ann.placeBid({ auctionId: idOf(1), amount: 500_000, kind: 'max' })
-    await seller.direct(idOf(1), 'floor-bid', { paddle: 2, amount: 12_000 })
+    await apiOf(seller).placeFloorBid({ id: idOf(1), body: { paddle: 2, amount: 12_000 } })
     async function remove(): Promise<void> {
       await page.getByRole('dialog').getByLabel('Reason').fill('A slip')
       await findButton(page, 'Remove the bids').click()
@@ -334,11 +343,16 @@ test.runIf(here)(
   'CLERK13 H asks what its button asks, and the desk stays on the lot that it ended',
   async () => {
     const { ann, saleId, seller, token } = await openSale()
-    const silent = await seller.createSale({ title: 'Baskets', mode: 'silent', closesAt: Date.now() + dayMs })
+    const silent = await apiOf(seller).createSale({
+      body: { title: 'Baskets', mode: 'silent', closesAt: Date.now() + dayMs },
+    })
     const ids = ['1', '2'].map((lot) => lotIdOf(silent.id, lot))
     await ann.enterSale(silent.id)
     for (const [at, auctionId] of ids.entries()) {
-      await seller.createLot(silent.id, { lot: `${at + 1}`, title: 'A basket', tags: [], openingBid: 10_000 })
+      await apiOf(seller).createLot({
+        id: silent.id,
+        body: { lot: `${at + 1}`, title: 'A basket', tags: [], openingBid: 10_000 },
+      })
       await ann.placeBid({ auctionId, amount: 10_000 })
     }
     const listStatuses = () => Promise.all(ids.map(async (id) => (await seller.auction(id)).status))
@@ -378,7 +392,7 @@ test.runIf(here)('ADVANCE2 a lot for the room alone invites no advance bid', asy
   const sections = [{ id: 'stage', title: 'On stage', mode: 'live', roomOnly: true }]
   const { saleId, seller } = await openSale('live', { showsAdvanceBids: true, sections })
   const lot = { lot: '7', title: 'A week in Lima', tags: [], openingBid: 100, section: 'stage' }
-  const { id } = await seller.createLot(saleId, lot)
+  const { id } = await apiOf(seller).createLot({ id: saleId, body: lot })
 
   const page = await (await browser.newContext()).newPage()
   await page.goto(`${house.url}/#/auction/${id}`)

@@ -1,7 +1,6 @@
 /** An evening on phones: the door, a prankster, a flat battery, and a guest who pays from the taxi. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { donate } from '../../clients/core/billing/giving.ts'
-import { issueInvoices } from '../../clients/core/billing/invoices.ts'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
@@ -34,13 +33,16 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
     house = await startHouse({ dataDir, env: toStripeSettings(stripe) })
     browser = await openChromium()
     http = houseHttp(house.url, house.operatorToken())
-    saleId = (await http.createSale({ title: 'Spring Gala', mode: 'silent' })).id
+    saleId = (await apiOf(http).createSale({ body: { title: 'Spring Gala', mode: 'silent' } })).id
     for (const lot of ['1', '2', '3'])
-      await http.createLot(saleId, {
-        lot,
-        title: 'A weekend by the lake',
-        openingBid: 15_000,
-        durationMs: 3_600_000,
+      await apiOf(http).createLot({
+        id: saleId,
+        body: {
+          lot,
+          title: 'A weekend by the lake',
+          openingBid: 15_000,
+          durationMs: 3_600_000,
+        },
       })
     const seat = { table: '7', party: 'Acme', email: 'hill@example.org' }
     const people = ['Zoë Hill', ...Array(8).fill('Guest of Hill')].map((name, at) => ({
@@ -107,7 +109,7 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
     await look(page, 'details')
     await press(page, 'Check in')
     await waitForText(office, '2 of 9 guests have arrived')
-    const { people } = await http.people({ saleId, q: 'ivo' })
+    const { people } = await apiOf(http).listPeople({ query: { saleId, q: 'ivo' } })
     expect(people.map(({ email, table }) => [email, table])).toEqual([[undefined, '7']])
     await press(page, 'Undo check-in')
     await waitForText(page, '1 of 9 guests have arrived')
@@ -121,7 +123,9 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
     await office.getByLabel('Name').fill('Rita Regular')
     await office.getByLabel('Paddle number').fill('214')
     for (const name of ['Add', /Use this person/, 'Check in', 'Next guest']) await press(office, name)
-    expect((await http.people({ saleId, q: 'rita' })).people).toMatchObject([{ paddle: 214 }])
+    expect((await apiOf(http).listPeople({ query: { saleId, q: 'rita' } })).people).toMatchObject([
+      { paddle: 214 },
+    ])
   })
 
   test('a substitute does not get the address of the absent guest, but a corrected name keeps it', async () => {
@@ -142,13 +146,13 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
       await office.getByRole('checkbox', { name: /^Somebody else/, checked: email === undefined }).waitFor()
       await look(office, 'substitute')
       for (const button of ['Check in', 'Next guest']) await press(office, button)
-      const [found] = (await http.people({ saleId, q: name })).people
+      const [found] = (await apiOf(http).listPeople({ query: { saleId, q: name } })).people
       expect([found?.email, found?.phone]).toEqual([email, phone])
     }
     await waitForText(office, 'Tina Instead has come instead')
     for (const button of [/^Tina Instead/, 'Undo check-in']) await press(office, button)
     await waitForText(office, 'Sam Absent has the seat again')
-    expect((await http.people({ saleId, q: 'absent' })).people).toMatchObject([
+    expect((await apiOf(http).listPeople({ query: { saleId, q: 'absent' } })).people).toMatchObject([
       { paddle: 220, email: 'guest0@example.org' },
     ])
   })
@@ -164,8 +168,8 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
     const dee = await join('Dee Donor')
     expect(pat.paddle).toBe(500)
     for (const lot of ['1', '2', '3']) await pat.bid(lot)
-    await donate(pat.own, saleId, { amount: 90_000 })
-    await donate(dee.own, saleId, { amount: 200_000 })
+    await apiOf(pat.own).donate({ id: saleId, body: { amount: 90_000 } })
+    await apiOf(dee.own).donate({ id: saleId, body: { amount: 200_000 } })
     const phone = await open(pat.url, `sale/${saleId}`)
     await press(phone, 'Another amount')
     await phone.getByLabel('Amount').fill('9000000')
@@ -210,10 +214,11 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
     const tia = await join('Tia Taxi')
     for (const lot of ['1', '2']) await tia.bid(lot)
     await http.manage(lotIdOf(saleId, '1'), 'close')
-    const [invoice] = (await issueInvoices(http, saleId, { bidderId: tia.bidderId })).invoices
+    const [invoice] = (await apiOf(http).issueInvoices({ id: saleId, body: { bidderId: tia.bidderId } }))
+      .invoices
     const phone = await open(tia.url, 'bids')
     await findButton(phone, 'Pay $150').waitFor()
-    await donate(tia.own, saleId, { amount: 5_000 })
+    await apiOf(tia.own).donate({ id: saleId, body: { amount: 5_000 } })
     await phone.getByLabel('Donate $6.28 to cover the card fee').check()
     await waitForText(phone, 'Your bids on open lots still stand.')
     await look(phone, 'bill')
@@ -236,12 +241,12 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
     const { bidderId } = await join('Nora Number')
     await go(office, `manage/${saleId}/door`)
     await press(office, /Nora Number/)
-    await http.admitBidder(saleId, { bidderId, status: 'approved', number: 321 })
+    await apiOf(http).admitBidder({ id: saleId, body: { bidderId, status: 'approved', number: 321 } })
     const field = office.getByLabel('Paddle number')
     await expect.poll(() => field.inputValue()).toBe('321')
     await press(office, 'Check in')
     expect(await office.locator('.door-paddle').textContent()).toBe('Paddle 321')
-    await http.admitBidder(saleId, { bidderId, status: 'approved', number: 322 })
+    await apiOf(http).admitBidder({ id: saleId, body: { bidderId, status: 'approved', number: 322 } })
     await waitForText(office.locator('.door-paddle'), 'Paddle 322')
 
     // A number that the volunteer has typed stays.
@@ -257,8 +262,8 @@ describe.runIf(hasChromium())('the door and self-checkout', () => {
   test('a cashier is led to the shared bill when a colleague links the guest on the screen', async () => {
     const holder = await join('Hal Holder')
     const partner = await join('Jo Joiner')
-    await donate(holder.own, saleId, { amount: 1_000 })
-    await donate(partner.own, saleId, { amount: 2_000 })
+    await apiOf(holder.own).donate({ id: saleId, body: { amount: 1_000 } })
+    await apiOf(partner.own).donate({ id: saleId, body: { amount: 2_000 } })
     await go(office, `manage/${saleId}/checkout`)
     await office.getByLabel('Paddle number or name').fill('Joiner')
     await press(office, 'Find')

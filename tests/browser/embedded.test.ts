@@ -5,6 +5,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium } from '../support/browser.ts'
 import {
@@ -92,7 +93,7 @@ test.runIf(here)('CLIENT28 a page on another origin bids through <martillo-aucti
   await houseHttp(house.url, token).placeBid({ auctionId: auction.id, amount: 20_000 })
   await page.getByText('You have been outbid', { exact: true }).waitFor()
   await expect.poll(() => page.locator('.lot-price').textContent()).toBe('$122.50')
-  await operator.revokeTokens({ subject: 'marketplace:ada' as never })
+  await apiOf(operator).revokeTokens({ body: { subject: 'marketplace:ada' as never } })
   await page.locator('#bid-amount').fill('300')
   await page.getByRole('button', { name: /bid/i }).last().click()
   await page.getByText('You are in the lead', { exact: true }).waitFor()

@@ -2,6 +2,7 @@
 
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { HouseHttp } from '../../clients/core/index.ts'
 import type { AuctionId, SubjectId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
@@ -154,10 +155,12 @@ describe.runIf(here)('with two servers', () => {
   })
 
   test('TAP6 she reloads while her server is frozen, and then dead: the page starts and takes her bid', async () => {
-    const sale = await operator.createSale({
-      title: 'Spring gala',
-      mode: 'silent',
-      closesAt: Date.now() + hourMs,
+    const sale = await apiOf(operator).createSale({
+      body: {
+        title: 'Spring gala',
+        mode: 'silent',
+        closesAt: Date.now() + hourMs,
+      },
     })
     await operator.send('POST', `/sales/${sale.id}/lots`, { lot: '1', title: 'A quilt', openingBid: 1_000 })
     const token = await issueToken(operator, 'ivy')
@@ -209,12 +212,15 @@ describe.runIf(here)('with two servers', () => {
 
   test('CLIENT21 while all servers are cut off, no view claims the lead', async () => {
     const token = await issueToken(operator, 'eve')
-    const sale = await operator.createSale({ title: 'Rugs', closesAt: Date.now() + hourMs })
-    const { id } = await operator.createLot(sale.id, {
-      lot: '1',
-      title: 'A rug',
-      tags: [],
-      openingBid: 1_000,
+    const sale = await apiOf(operator).createSale({ body: { title: 'Rugs', closesAt: Date.now() + hourMs } })
+    const { id } = await apiOf(operator).createLot({
+      id: sale.id,
+      body: {
+        lot: '1',
+        title: 'A rug',
+        tags: [],
+        openingBid: 1_000,
+      },
     })
     await houseHttp(hers.url, token).enterSale(sale.id)
     await houseHttp(hers.url, token).placeBid({ auctionId: id, amount: 2_000 })
@@ -245,8 +251,11 @@ describe.runIf(here)('with two servers', () => {
   test('CLIENT49 her server dies at the fair warning of a live sale: the desk waits, and she wins', async () => {
     const sellerToken = await issueToken(operator, 'abe', 'seller')
     const seller = houseHttp(other.url, sellerToken)
-    const sale = await seller.createSale({ title: 'Clocks', mode: 'live' })
-    await seller.createLot(sale.id, { lot: '1', title: 'A station clock', tags: [], openingBid: 10_000 })
+    const sale = await apiOf(seller).createSale({ body: { title: 'Clocks', mode: 'live' } })
+    await apiOf(seller).createLot({
+      id: sale.id,
+      body: { lot: '1', title: 'A station clock', tags: [], openingBid: 10_000 },
+    })
     const auctionId = lotIdOf(sale.id, '1')
     const token = await issueToken(operator, 'fay')
     const rival = houseHttp(other.url, await issueToken(operator, 'gus'))
@@ -295,15 +304,20 @@ describe.runIf(here)('with one server', () => {
     const token = await issueToken(operator, 'ada')
     const page = await signIn(house.url, token)
     const closesAt = Date.now() + 20_000
-    const sale = await operator.createSale({ title: 'A gala', closesAt, closesEveryMs: 5_000 })
+    const sale = await apiOf(operator).createSale({
+      body: { title: 'A gala', closesAt, closesEveryMs: 5_000 },
+    })
     await houseHttp(house.url, token).enterSale(sale.id)
     const ids: AuctionId[] = []
     for (const lot of ['1', '2', '3']) {
-      const { id } = await operator.createLot(sale.id, {
-        lot,
-        title: `Basket ${lot}`,
-        tags: [],
-        openingBid: 1_000,
+      const { id } = await apiOf(operator).createLot({
+        id: sale.id,
+        body: {
+          lot,
+          title: `Basket ${lot}`,
+          tags: [],
+          openingBid: 1_000,
+        },
       })
       ids.push(id)
     }
@@ -364,13 +378,18 @@ describe.runIf(here)('with one server', () => {
 
   // The long recovery would move the lots of any later test.
   test('after a restart, the open sale page and the projector show the new closing time', async () => {
-    await operator.configureHouse({ recoveryMs: 4.5 * hourMs })
-    const sale = await operator.createSale({
-      title: 'A ball',
-      timeZone: 'UTC',
-      closesAt: Date.now() + hourMs,
+    await apiOf(operator).configureHouse({ body: { recoveryMs: 4.5 * hourMs } })
+    const sale = await apiOf(operator).createSale({
+      body: {
+        title: 'A ball',
+        timeZone: 'UTC',
+        closesAt: Date.now() + hourMs,
+      },
     })
-    const { id } = await operator.createLot(sale.id, { lot: '1', title: 'A cake', openingBid: 1_000 })
+    const { id } = await apiOf(operator).createLot({
+      id: sale.id,
+      body: { lot: '1', title: 'A cake', openingBid: 1_000 },
+    })
     const phone = await signIn(house.url, await issueToken(operator, 'cy'))
     const projector = await signIn(house.url, house.operatorToken(), { width: 1280, height: 800 })
     await goTo(phone, `#/sale/${sale.id}`)
@@ -393,12 +412,17 @@ describe.runIf(here)('with one server', () => {
     onTestFinished(async () => {
       await operator.send('POST', '/house', { recoveryMs: 30_000 })
     })
-    const timed = await operator.createSale({ title: 'Books', closesAt: Date.now() + hourMs })
-    const live = await operator.createSale({ title: 'Clocks', mode: 'live' })
+    const timed = await apiOf(operator).createSale({
+      body: { title: 'Books', closesAt: Date.now() + hourMs },
+    })
+    const live = await apiOf(operator).createSale({ body: { title: 'Clocks', mode: 'live' } })
     for (const { id } of [timed, live])
-      await operator.createLot(id, { lot: '1', title: 'A first lot', tags: [], openingBid: 1_000 })
+      await apiOf(operator).createLot({
+        id,
+        body: { lot: '1', title: 'A first lot', tags: [], openingBid: 1_000 },
+      })
     const clock = lotIdOf(live.id, '1')
-    await operator.direct(clock, 'open', {})
+    await apiOf(operator).openLot({ id: clock })
     const bidder = await signIn(house.url, await issueToken(operator, 'cleo'))
     await goTo(bidder, `#/auction/${clock}`)
     const phone = await signIn(house.url, house.operatorToken())

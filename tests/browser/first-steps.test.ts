@@ -1,7 +1,6 @@
 /** A newcomer meets no dead end: sign-in on any page, the empty home page, a gala's total and tickets, mail, and a called-off sale. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { apiOf } from '../../clients/core/api/index.ts'
-import { saveItem, setGiving } from '../../clients/core/billing/giving.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
@@ -52,7 +51,9 @@ describe.runIf(hasChromium())('the first steps', () => {
   }
 
   async function createGala(title: string): Promise<SaleId> {
-    const { id } = await http.createSale({ title, mode: 'silent', closesAt: Date.now() + 7_200_000 })
+    const { id } = await apiOf(http).createSale({
+      body: { title, mode: 'silent', closesAt: Date.now() + 7_200_000 },
+    })
     await addLots(http, id, 5)
     return id
   }
@@ -80,7 +81,7 @@ describe.runIf(hasChromium())('the first steps', () => {
     await page.goto(stdout.trim())
     await findButton(page, 'Download as CSV').waitFor()
 
-    await http.configureHouse({ organisationName: 'Hill School' })
+    await apiOf(http).configureHouse({ body: { organisationName: 'Hill School' } })
     await page.goto(`${house.url}/#/`)
     await findLink(page, 'Go to the office').click()
     await waitForText(page, 'Set up your first sale')
@@ -131,8 +132,8 @@ describe.runIf(hasChromium())('the first steps', () => {
 
   test('GIVE8 a gala shows its total above the lots, which stay where they are', async () => {
     const id = await createGala('Spring Gala')
-    await setGiving(http, id, { goal: 500_000 })
-    const item = await saveItem(http, id, { title: 'Ticket', price: 12_000 })
+    await apiOf(http).setGiving({ id, body: { goal: 500_000 } })
+    const item = await apiOf(http).addSaleItem({ id, body: { title: 'Ticket', price: 12_000 } })
     const page = await open('verify')
     const { promise: isReleased, resolve: release } = Promise.withResolvers<void>()
     await page.route('**/assets/giving-*.js', (route) => isReleased.then(() => route.continue()))
@@ -154,10 +155,12 @@ describe.runIf(hasChromium())('the first steps', () => {
   })
 
   test('WHOLE6 a gala that loses its only lot is not called off, and still takes guests', async () => {
-    const { id } = await http.createSale({
-      title: 'May fair',
-      mode: 'silent',
-      closesAt: Date.now() + 7_200_000,
+    const { id } = await apiOf(http).createSale({
+      body: {
+        title: 'May fair',
+        mode: 'silent',
+        closesAt: Date.now() + 7_200_000,
+      },
     })
     await addLots(http, id, 1)
     await http.manage(lotIdOf(id, '1'), 'cancel')

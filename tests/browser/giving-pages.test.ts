@@ -1,6 +1,6 @@
 /** Appeals, fixed-price items, the clerk's entry and the projector in Chromium. The gala journey covers plain donations. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { getGiving, getProgress } from '../../clients/core/billing/giving.ts'
+import { apiOf } from '../../clients/core/api/index.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { findButton, findLink, findPanel, submitDialog, waitForText } from '../support/journey.ts'
@@ -44,12 +44,14 @@ describe.runIf(hasChromium())('giving', () => {
 
   test('an organiser sets up an appeal and an item, a clerk and a guest pledge, and the projector adds them up', async () => {
     const http = houseHttp(house.url, house.operatorToken())
-    const { id } = await http.createSale({
-      title: 'Spring Gala',
-      mode: 'silent',
-      closesAt: Date.now() + 7_200_000,
+    const { id } = await apiOf(http).createSale({
+      body: {
+        title: 'Spring Gala',
+        mode: 'silent',
+        closesAt: Date.now() + 7_200_000,
+      },
     })
-    for (let lot = 1; lot <= 7; lot++) await http.createLot(id, sampleLot(lot))
+    for (let lot = 1; lot <= 7; lot++) await apiOf(http).createLot({ id, body: sampleLot(lot) })
     const tokens: string[] = []
     for (const name of ['Ann Archer', 'Bob Baker']) {
       const { token } = await houseHttp(house.url).registerBuyer({ name })
@@ -90,7 +92,7 @@ describe.runIf(hasChromium())('giving', () => {
     await findButton(guest, 'Donate $50').dblclick()
     await waitForText(guest.locator('.giving-own'), '$50')
     await inspect(guest, 'guest')
-    expect(await getProgress(http, id)).toMatchObject({ donations: 115_000, items: 3_000 })
+    expect(await apiOf(http).showProgress({ id })).toMatchObject({ donations: 115_000, items: 3_000 })
 
     await findLink(office, 'Print').click()
     const [download] = await Promise.all([
@@ -116,7 +118,7 @@ describe.runIf(hasChromium())('giving', () => {
 
   test('a run of pledges stays with its appeal when another one opens and the clerk retypes the amount', async () => {
     const http = houseHttp(house.url, house.operatorToken())
-    const { id } = await http.createSale({ title: 'Autumn Gala', mode: 'live' })
+    const { id } = await apiOf(http).createSale({ body: { title: 'Autumn Gala', mode: 'live' } })
     await http.send('POST', '/people', { name: 'Cy Cooper', saleId: id, paddle: 1 })
     const office = await open(house.operatorToken(), `manage/${id}/giving`, 'desktop')
     const entry = findPanel(office, 'Enter pledges')
@@ -139,7 +141,7 @@ describe.runIf(hasChromium())('giving', () => {
     await addAppeal('Library books')
     await pledge('50')
 
-    const { appeals } = await getProgress(http, id)
+    const { appeals } = await apiOf(http).showProgress({ id })
     expect(appeals.map(({ raised }) => raised)).toEqual([150_00, 0])
     await office.close()
   })
@@ -149,7 +151,7 @@ describe.runIf(hasChromium())('giving', () => {
     ['items', 'Add an item', { Title: 'Raffle ticket', Price: '10', Stock: '3' }],
   ] as const)('saving again after a lost response adds to the %s once', async (kind, label, fields) => {
     const http = houseHttp(house.url, house.operatorToken())
-    const { id } = await http.createSale({ title: 'Winter Gala', mode: 'live' })
+    const { id } = await apiOf(http).createSale({ body: { title: 'Winter Gala', mode: 'live' } })
     const office = await open(house.operatorToken(), `manage/${id}/giving`, 'desktop')
     await office.route(`**/${kind}`, async (route) => {
       await route.fetch()
@@ -164,7 +166,7 @@ describe.runIf(hasChromium())('giving', () => {
 
     await office.unroute(`**/${kind}`)
     await submitDialog(office, {}, 'Save')
-    expect((await getGiving(http, id))[kind]).toHaveLength(1)
+    expect((await apiOf(http).showGiving({ id }))[kind]).toHaveLength(1)
     await office.close()
   })
 })

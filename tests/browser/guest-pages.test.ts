@@ -1,5 +1,6 @@
 /** A listed guest is invited in the organiser's words, leaves a card on arrival, and was handed the wrong paddle. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
@@ -40,8 +41,11 @@ describe.runIf(hasChromium())('listed guests', () => {
     house = await startHouse({ dataDir, env })
     browser = await openChromium()
     http = houseHttp(house.url, house.operatorToken())
-    saleId = (await http.createSale({ title: 'Spring Gala', mode: 'silent' })).id
-    await http.createLot(saleId, { lot: '1', title: 'A hamper', openingBid: 15_000, durationMs: 3_600_000 })
+    saleId = (await apiOf(http).createSale({ body: { title: 'Spring Gala', mode: 'silent' } })).id
+    await apiOf(http).createLot({
+      id: saleId,
+      body: { lot: '1', title: 'A hamper', openingBid: 15_000, durationMs: 3_600_000 },
+    })
     const people = [
       { name: 'Ann Lee', paddle: 12, email: 'ann@example.org' },
       { name: 'Bob Ray', paddle: 13 },
@@ -137,7 +141,7 @@ describe.runIf(hasChromium())('listed guests', () => {
   })
 
   test('GUEST12 a swap after checkout, an undone check-in and a block show what they move and leave', async () => {
-    const { id } = await http.createSale({ title: 'Autumn Gala', mode: 'silent' })
+    const { id } = await apiOf(http).createSale({ body: { title: 'Autumn Gala', mode: 'silent' } })
     const send = <Body>(path: string, body: object) => http.send<Body>('POST', `/sales/${id}/${path}`, body)
     const add = (name: string, paddle: number, email: string) =>
       http.send<{ id: string }>('POST', '/people', { name, paddle, email, saleId: id })
@@ -181,7 +185,7 @@ describe.runIf(hasChromium())('listed guests', () => {
 
   test('GUEST9 two guests who bid under one number, before and after a swap, stay apart', async () => {
     const terms = { lot: '2', title: 'A vase', openingBid: 5_000, durationMs: 3_600_000 }
-    const { id: auctionId } = await http.createLot(saleId, terms)
+    const { id: auctionId } = await apiOf(http).createLot({ id: saleId, body: terms })
     const ivy = await tokenFor(house, 'ivy', 'bidder')
     const jon = await tokenFor(house, 'jon', 'bidder')
     for (const [bidderId, number] of [

@@ -1,5 +1,6 @@
 /** The office warns an independent seller before an edit voids hidden bids, in Chromium. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
@@ -50,9 +51,9 @@ test.runIf(here).each([
   const operator = houseHttp(house.url, house.operatorToken())
   const { token } = await operator.issueToken({ subject: 'sam' as SubjectId, roles: ['seller'] })
   const seller = houseHttp(house.url, token)
-  const { id } = await seller.createSale({ title: 'Lamps', mode: 'live' })
-  await seller.batchLots(id, { lots: [{ lot: '1', title: 'A lamp', openingBid: 1_000 }] })
-  const readVersion = async () => (await seller.catalogue(id)).lots[0]?.version
+  const { id } = await apiOf(seller).createSale({ body: { title: 'Lamps', mode: 'live' } })
+  await apiOf(seller).batchLots({ id, body: { lots: [{ lot: '1', title: 'A lamp', openingBid: 1_000 }] } })
+  const readVersion = async () => (await apiOf(seller).listCatalogue({ id })).lots[0]?.version
 
   const page = await openPage(token, `manage/${id}/catalogue`, {
     viewport: screens.desktop,

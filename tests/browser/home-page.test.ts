@@ -1,6 +1,7 @@
 /** The home page and the list of lots, from an empty site to one with a live sale. */
 import { chunk, range } from 'es-toolkit'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { HouseHttp } from '../../clients/core/index.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
@@ -137,7 +138,7 @@ describe.runIf(hasChromium())('the home page', () => {
   })
 
   test('HOME3 a charity’s only sale replaces the home page on arrival, but not under a reader', async () => {
-    await operator.configureHouse({ organisationKind: 'charity' })
+    await apiOf(operator).configureHouse({ body: { organisationKind: 'charity' } })
     const reader = await open()
     await reader.getByRole('heading', { name: 'Ending soon' }).waitFor()
     const id = await createSale('Spring gala', { mode: 'silent', closesAt: Date.now() + hourMs })

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { HouseHttp } from '../../clients/core/index.ts'
 import { readLotViews } from '../../clients/spreadsheets/catalogue/sale-lots.ts'
 import { buildWorkbook, textRow } from '../../clients/spreadsheets/testing/workbook.ts'
@@ -62,14 +63,16 @@ const photo = (name: string, side: 192 | 512) => ({
   ]),
 })
 
-const lotsOf = async (id: SaleId) => (await http.catalogue(id)).lots
+const lotsOf = async (id: SaleId) => (await apiOf(http).listCatalogue({ id })).lots
 const widthsOf = async (id: SaleId) =>
   (await lotsOf(id)).map(({ item }) => (detailsOf(item).images ?? []).map(({ width }) => width))
 
 test.runIf(here)(
   'a volunteer imports a working spreadsheet into a draft, and adds photos later',
   async () => {
-    const { id } = await http.createSale({ title: 'Gala', draft: true, closesAt: Date.now() + 86_400_000 })
+    const { id } = await apiOf(http).createSale({
+      body: { title: 'Gala', draft: true, closesAt: Date.now() + 86_400_000 },
+    })
     const page = await openSale(id)
     const workbook = buildWorkbook({
       Items: [
@@ -134,7 +137,7 @@ test.runIf(here)(
 )
 
 test.runIf(here)('problems are named in Spanish on a phone, and stop the whole import', async () => {
-  const { id } = await http.createSale({ title: 'Relojes' })
+  const { id } = await apiOf(http).createSale({ body: { title: 'Relojes' } })
   const page = await openSale(id, {
     locale: 'es-PE',
     viewport: screens.phone,
@@ -165,7 +168,9 @@ test.runIf(here)('problems are named in Spanish on a phone, and stop the whole i
 test.runIf(here)(
   'importing again shows what differs, and asks for a reason if the lot has bids',
   async () => {
-    const { id } = await http.createSale({ title: 'Furniture', closesAt: Date.now() + 86_400_000 })
+    const { id } = await apiOf(http).createSale({
+      body: { title: 'Furniture', closesAt: Date.now() + 86_400_000 },
+    })
     const page = await openSale(id)
     async function review(...lines: readonly string[]): Promise<void> {
       await page
@@ -198,9 +203,9 @@ test.runIf(here)(
 )
 
 test.runIf(here)('one answer settles an inserted row, in a file whose character set is chosen', async () => {
-  const { id } = await http.createSale({ title: 'House', closesAt: Date.now() + 86_400_000 })
+  const { id } = await apiOf(http).createSale({ body: { title: 'House', closesAt: Date.now() + 86_400_000 } })
   const lots = ['Rug', 'Teapot'].map((title, at) => ({ lot: `${at + 1}`, title, openingBid: 1_000 }))
-  await http.batchLots(id, { lots })
+  await apiOf(http).batchLots({ id, body: { lots } })
   const page = await openSale(id)
   const buffer = Buffer.from('Lot,Title,Opening\n1,Caf\x8E table,10\n2,Rug,10\n3,Teapot,10', 'latin1')
   await page.getByLabel('Catalogue file').setInputFiles({ ...csv(), buffer })
@@ -217,9 +222,11 @@ test.runIf(here)('one answer settles an inserted row, in a file whose character 
 })
 
 test.runIf(here)('private fields that someone edits during the review are not overwritten', async () => {
-  const { id } = await http.createSale({ title: 'Clocks', closesAt: Date.now() + 86_400_000 })
+  const { id } = await apiOf(http).createSale({
+    body: { title: 'Clocks', closesAt: Date.now() + 86_400_000 },
+  })
   const lots = ['1', '2'].map((lot) => ({ lot, title: 'Clock', openingBid: 100, private: { donor: 'Pat' } }))
-  await http.batchLots(id, { lots })
+  await apiOf(http).batchLots({ id, body: { lots } })
   const page = await openSale(id)
   await page.getByLabel('Catalogue file').setInputFiles(csv('Lot,Title,Donor', '1,Clock,Kim', '2,Clock,Kim'))
   await press(page, 'Review changes')
@@ -235,7 +242,7 @@ test.runIf(here)('private fields that someone edits during the review are not ov
 })
 
 test.runIf(here)('leaving the page during an import asks first, and staying finishes it', async () => {
-  const { id } = await http.createSale({ title: 'Maps', closesAt: Date.now() + 86_400_000 })
+  const { id } = await apiOf(http).createSale({ body: { title: 'Maps', closesAt: Date.now() + 86_400_000 } })
   const page = await openSale(id)
   await page.getByLabel('Catalogue file').setInputFiles(csv('Lot,Title,Starting bid', '1,Atlas,10'))
   await press(page, 'Review changes')
@@ -255,8 +262,10 @@ test.runIf(here)('leaving the page during an import asks first, and staying fini
 test.runIf(here)(
   'a lot that was closed early without bids shows neither a price nor its planned close',
   async () => {
-    const { id } = await http.createSale({ title: 'Globes', closesAt: Date.now() + 86_400_000 })
-    await http.batchLots(id, { lots: [{ lot: '1', title: 'Globe', openingBid: 12_300 }] })
+    const { id } = await apiOf(http).createSale({
+      body: { title: 'Globes', closesAt: Date.now() + 86_400_000 },
+    })
+    await apiOf(http).batchLots({ id, body: { lots: [{ lot: '1', title: 'Globe', openingBid: 12_300 }] } })
     await fetch(`${house.url}/auctions/${lotIdOf(id, '1')}/close`, {
       method: 'POST',
       headers: { authorization: `Bearer ${house.operatorToken()}`, 'content-type': 'application/json' },
@@ -313,10 +322,12 @@ function buildCommitteeSheet(): Buffer {
 }
 
 test.runIf(here)("a volunteer imports a committee's sheet of 300 rows without editing the file", async () => {
-  const { id } = await http.createSale({
-    title: 'Harvest',
-    closesAt: Date.now() + 86_400_000,
-    increments: [{ from: 0, step: 500 }],
+  const { id } = await apiOf(http).createSale({
+    body: {
+      title: 'Harvest',
+      closesAt: Date.now() + 86_400_000,
+      increments: [{ from: 0, step: 500 }],
+    },
   })
   const page = await openSale(id)
   const file = { ...csv(), name: 'master.xlsx', buffer: buildCommitteeSheet() }
@@ -364,8 +375,8 @@ test.runIf(here)("a volunteer imports a committee's sheet of 300 rows without ed
 })
 
 test.runIf(here)('a later guest list is mapped, corrected and previewed', async () => {
-  const { id: saleId } = await http.createSale({ title: 'Dinner' })
-  await http.importPeople({ saleId, people: [{ name: 'Ola Paz' }] })
+  const { id: saleId } = await apiOf(http).createSale({ body: { title: 'Dinner' } })
+  await apiOf(http).importPeople({ body: { saleId, people: [{ name: 'Ola Paz' }] } })
   const page = await openSale(saleId)
   await page.getByRole('link', { name: 'Guests', exact: true }).first().click()
   await press(page, 'Import a guest list')
@@ -383,7 +394,7 @@ test.runIf(here)('a later guest list is mapped, corrected and previewed', async 
   await dialog.getByLabel('Add and correct the details').check()
   await press(dialog, 'Import guests')
   await sees(dialog, 'Imported: 2.')
-  expect((await http.people({ saleId })).people).toMatchObject([
+  expect((await apiOf(http).listPeople({ query: { saleId } })).people).toMatchObject([
     { email: 'ola@x.example', table: '4' },
     { table: '4' },
     { table: '4' },
@@ -391,10 +402,12 @@ test.runIf(here)('a later guest list is mapped, corrected and previewed', async 
 })
 
 test.runIf(here)('the preview joins a mixed lot, and shows groups, totals and doubts', async () => {
-  const { id } = await http.createSale({
-    title: 'Farm',
-    closesAt: Date.now() + 86_400_000,
-    extendsAlone: true,
+  const { id } = await apiOf(http).createSale({
+    body: {
+      title: 'Farm',
+      closesAt: Date.now() + 86_400_000,
+      extendsAlone: true,
+    },
   })
   const page = await openSale(id)
   const file = csv(
@@ -413,7 +426,9 @@ test.runIf(here)('the preview joins a mixed lot, and shows groups, totals and do
 })
 
 test.runIf(here)('titles that mostly repeat are questioned, and another column is offered', async () => {
-  const { id } = await http.createSale({ title: 'Cellar', draft: true, closesAt: Date.now() + 86_400_000 })
+  const { id } = await apiOf(http).createSale({
+    body: { title: 'Cellar', draft: true, closesAt: Date.now() + 86_400_000 },
+  })
   const page = await openSale(id)
   const rows = [...'ABCDEF'].map((name, at) => `${at + 1},Chateau ${name},Red Bordeaux,200`)
   await page

@@ -1,6 +1,7 @@
 /** An operator and a bidder after a power cut at the close, and after a restore, in Chromium. */
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { formatTime } from '../../protocol/values/local-formats.ts'
@@ -39,8 +40,11 @@ beforeAll(async () => {
   house = await startHouse({ dataDir, env: { ...env, NODE_OPTIONS } })
   const http = operator()
   await http.send('POST', '/house', { contactEmail: 'olga@example.org' })
-  id = (await http.createSale({ title: 'Gala', mode: 'silent', timeZone, closesAt, collection })).id
-  for (const lot of ['1', '2']) await http.createLot(id, { lot, title: 'Hamper', openingBid: 1_000 })
+  id = (
+    await apiOf(http).createSale({ body: { title: 'Gala', mode: 'silent', timeZone, closesAt, collection } })
+  ).id
+  for (const lot of ['1', '2'])
+    await apiOf(http).createLot({ id, body: { lot, title: 'Hamper', openingBid: 1_000 } })
 
   const details = { name: 'Ann', email: 'ann@example.org', phone: '+12025550100', saleId: id }
   const { id: bidderId } = (await http.send('POST', '/people', details)) as { id: string }

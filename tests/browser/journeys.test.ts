@@ -12,6 +12,7 @@ import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import Provider from 'oidc-provider'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { HouseHttp } from '../../clients/core/index.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
@@ -168,7 +169,7 @@ test.runIf(here)('a seller runs a sale with pictures, on a phone, in Spanish', a
 
   const ann = houseHttp(house.url, await tokenFor(house, 'ann', 'bidder'))
   const { bidderId } = await ann.enterSale(id)
-  await http.admitBidder(id, { bidderId, status: 'waiting', limit: 50_000 })
+  await apiOf(http).admitBidder({ id, body: { bidderId, status: 'waiting', limit: 50_000 } })
   await openPage('Invitados')
   await buttonOf(page, 'Aprobar ann').tap()
   await expect
@@ -195,7 +196,7 @@ test.runIf(here)('a seller runs a sale with pictures, on a phone, in Spanish', a
 })
 
 test.runIf(here)('a whole purchase by keyboard alone', async () => {
-  const { id } = await http.createSale({ title: 'Keys' })
+  const { id } = await apiOf(http).createSale({ body: { title: 'Keys' } })
   await addLots(http, id, 25)
   const page = await open('#/sales')
   async function reach(target: Locator, keys = '\n'): Promise<void> {
@@ -228,7 +229,7 @@ test.runIf(here)('a whole purchase by keyboard alone', async () => {
 })
 
 test.runIf(here)('a long catalogue keeps its filters and its place; a lot is watched', async () => {
-  const { id } = await http.createSale({ title: 'Many' })
+  const { id } = await apiOf(http).createSale({ body: { title: 'Many' } })
   await addLots(http, id, 400)
   const page = await open(`#/sale/${id}`)
   await page.locator('[aria-setsize="400"]').first().waitFor()
@@ -255,7 +256,7 @@ test.runIf(here)('a long catalogue keeps its filters and its place; a lot is wat
 test.runIf(here)(
   'SIGNIN1 an operator signs in once, gives a link, revokes it, and changes a setting',
   async () => {
-    const { code } = await http.createSignInCode()
+    const { code } = await apiOf(http).createSignInCode()
     const page = await open('#/house', code)
     const other = await open(`#/sign-in/${code}`)
     await sees(other, 'This sign-in link has expired')
@@ -269,11 +270,11 @@ test.runIf(here)(
     await page.keyboard.press('Enter')
     await buttonOf(page.getByRole('dialog'), 'Revoke').click()
     await sees(other, 'Sign in to see this page')
-    const { settings } = await http.configureHouse({ outageExtensionMinMs: 7_000 })
+    const { settings } = await apiOf(http).configureHouse({ body: { outageExtensionMinMs: 7_000 } })
     await page.getByLabel('Archive ended lots').fill('9')
     await buttonOf(page, 'Save').click()
     await sees(page, 'Saved.')
-    expect((await http.house()).settings).toEqual({ ...settings, archiveAfterMs: 9 * 86_400_000 })
+    expect((await apiOf(http).showHouse()).settings).toEqual({ ...settings, archiveAfterMs: 9 * 86_400_000 })
   },
 )
 
@@ -281,7 +282,7 @@ test.runIf(here)('NAMED1 revoking an address also ends a token that was issued t
   const email = 'eva@example.org'
   const seller = await http.issueToken({ subject: email, roles: ['seller'] })
   const buyer = await http.registerBuyer({ name: 'Eva Lund', email })
-  const page = await open('#/house', (await http.createSignInCode()).code)
+  const page = await open('#/house', (await apiOf(http).createSignInCode()).code)
 
   await page.getByRole('region', { name: 'Revoke access' }).getByLabel('Account name').fill(email)
   await page.keyboard.press('Enter')
@@ -359,7 +360,7 @@ test.runIf(here)(
     await sees(page, 'Saved.')
     receiverStatus = 410
     await http.createAuction({ ...sampleLot(1), title: 'A sea chart', tags: ['maps'] })
-    await until('it is given up', async () => (await http.deadLetters()).letters.length === 1)
+    await until('it is given up', async () => (await apiOf(http).listDeadLetters()).letters.length === 1)
     receiverStatus = 201
     const office = await open('#/house', house.operatorToken())
     await buttonOf(office, /^Try again/).click()

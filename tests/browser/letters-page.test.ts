@@ -1,5 +1,6 @@
 /** The day after a gala, in Chromium: the charity's settings, reminders, thanks and the credit for donors. */
 import { expect, onTestFinished, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { hasChromium, openChromium } from '../support/browser.ts'
@@ -19,7 +20,7 @@ test.runIf(hasChromium())(
       removeFolder(dataDir)
     })
     const http = houseHttp(house.url, house.operatorToken())
-    const { id: saleId } = await http.createSale({ title: 'Gala' })
+    const { id: saleId } = await apiOf(http).createSale({ body: { title: 'Gala' } })
     const auctionId = lotIdOf(saleId, '1')
     const lot = { lot: '1', title: 'Vase', openingBid: 5_000, durationMs: 600_000 }
     await http.send('POST', `/sales/${saleId}/lots`, {
@@ -45,7 +46,10 @@ test.runIf(hasChromium())(
     await page.getByLabel('Tax wording on receipts').fill('We are exempt.')
     await press('Save')
     await page.getByText('Saved.').waitFor()
-    expect((await http.house()).settings).toMatchObject({ organisationKind: 'charity', paperSize: 'letter' })
+    expect((await apiOf(http).showHouse()).settings).toMatchObject({
+      organisationKind: 'charity',
+      paperSize: 'letter',
+    })
 
     await open(`manage/${saleId}/letters`)
     await press('Remind all unpaid')

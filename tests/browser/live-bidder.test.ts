@@ -1,5 +1,6 @@
 /** An online bidder on a small phone, in Chromium: five live lots under one thumb, and the first screen of a timed sale. */
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { HouseHttp } from '../../clients/core/index.ts'
 import type { AuctionId, SaleId } from '../../protocol/ids.ts'
 import { houseHttp } from '../support/bidder.ts'
@@ -92,7 +93,7 @@ test.runIf(here)('TAP15 the bid button stays in place and uncovered through five
     await raise(ada, lot)
     await raise(rival, lot)
     await waitForText(status, 'Outbid at')
-    await operator.direct(lot, 'announce', { kind: 'fair_warning', text: 'Fair warning' })
+    await apiOf(operator).announce({ id: lot, body: { kind: 'fair_warning', text: 'Fair warning' } })
     await waitForText(status, 'Fair warning')
     await ready.waitFor()
     await keepScreenshot(page, `live/warning-${at + 1}`)
@@ -120,7 +121,7 @@ test.runIf(here).each([
 ])('SALE5 only a later bid ends a fair warning %s, whichever reaches the page first', async (_, rewrite) => {
   const { lots } = await createSale({ mode: 'live' })
   const lot = lots[0] as AuctionId
-  await operator.direct(lot, 'open', {})
+  await apiOf(operator).openLot({ id: lot })
   const page = await browser.newPage(phone)
   onTestFinished(() => page.close())
   let heldWord: string | undefined
@@ -137,7 +138,7 @@ test.runIf(here).each([
     heldWord = undefined
     for (const pass of held.splice(0)) pass()
   }
-  const warn = (text: string) => operator.direct(lot, 'announce', { kind: 'fair_warning', text })
+  const warn = (text: string) => apiOf(operator).announce({ id: lot, body: { kind: 'fair_warning', text } })
   const warnings = page.locator('.rostrum .warning')
   await page.goto(`${house.url}/#/sign-in/${token}`)
   await waitForText(page, 'You are signed in.')
@@ -158,7 +159,7 @@ test.runIf(here).each([
   await waitForText(page, 'You are in the lead')
   await warnings.waitFor({ state: 'detached' })
   await release()
-  await operator.direct(lot, 'announce', { text: 'It keeps good time' })
+  await apiOf(operator).announce({ id: lot, body: { text: 'It keeps good time' } })
   await waitForText(page, 'It keeps good time')
   expect(await warnings.allTextContents()).toEqual([])
 })
@@ -166,14 +167,14 @@ test.runIf(here).each([
 test.runIf(here)('SALE5 a lot that is featured again does not bring its old fair warning', async () => {
   const { id, lots } = await createSale({ mode: 'live' })
   const [first, second] = lots as [AuctionId, AuctionId]
-  await operator.direct(first, 'open', {})
+  await apiOf(operator).openLot({ id: first })
   const page = await open(token, `sale/${id}`, phone)
   const status = page.locator('.bid-bar-summary')
   const ready = page.locator('.bid-button[aria-disabled=false]', { hasText: 'Place bid' })
   await ready.waitFor()
 
   async function warn(): Promise<void> {
-    await operator.direct(first, 'announce', { kind: 'fair_warning', text: 'Fair warning' })
+    await apiOf(operator).announce({ id: first, body: { kind: 'fair_warning', text: 'Fair warning' } })
     await waitForText(status, 'Fair warning')
   }
   async function expectFirstUnwarned(): Promise<void> {
@@ -190,7 +191,7 @@ test.runIf(here)('SALE5 a lot that is featured again does not bring its old fair
 
   await warn()
   await raise(rival, first)
-  await operator.direct(second, 'open', {})
+  await apiOf(operator).openLot({ id: second })
   await waitForText(status, 'Lot 2')
   await operator.manage(second, 'close')
   await expectFirstUnwarned()
@@ -209,12 +210,12 @@ test.runIf(here)(
     await waitForText(page, /^4 h \d+ min left$/)
     expect(await page.getByText(collection).count()).toBe(0)
 
-    await operator.editSale(id, { showsCollection: true })
+    await apiOf(operator).editSale({ id, body: { showsCollection: true } })
     await waitForText(page, collection)
     await keepScreenshot(page, 'live/timed')
     expect((await page.locator('.lot-card').first().boundingBox())?.y).toBeLessThan(560)
 
-    await operator.editSale(id, { closesAt: Date.now() + hourMs / 6 })
+    await apiOf(operator).editSale({ id, body: { closesAt: Date.now() + hourMs / 6 } })
     await waitForText(page, 'Closing next')
     for (const bidder of [ada, rival]) await raise(bidder, lots[4] as AuctionId)
     await page.locator('.notice-action').waitFor()
@@ -262,7 +263,10 @@ test.runIf(here).each([
     const page = await open(token, 'bids', { ...phone, viewport })
     await page.locator(`[data-row="${lots[5]}"] .notice-action`).waitFor()
 
-    await operator.editSale(id, { conditions: 'Pay within a week.', reason: 'They were missing' })
+    await apiOf(operator).editSale({
+      id,
+      body: { conditions: 'Pay within a week.', reason: 'They were missing' },
+    })
     await operator.editAuction(lots[0] as AuctionId, { title: 'Bracket clock, restored', reason: 'It was' })
     await page.locator('#notices .notice-more').waitFor()
     await keepScreenshot(page, `live/my-bids-${name}`)

@@ -7,6 +7,7 @@ import { chmodSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { WebSocket } from 'ws'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { RequestId } from '../../protocol/ids.ts'
 import { hasPostgres } from '../../services/after-sale/testing/postgres.ts'
 import { houseHttp } from '../support/bidder.ts'
@@ -125,11 +126,13 @@ test.runIf(hasTools)(
     expect((await martillo(['reports', 'verify', file, '--key', keys])).stdout).toContain(
       'checkpoint is not proven',
     )
-    await operator.noteReportRun({
-      file: 'bids-2024-11.csv',
-      state: 'throttled',
-      rows: 1_200_000,
-      bytes: 160e6,
+    await apiOf(operator).noteReportRun({
+      body: {
+        file: 'bids-2024-11.csv',
+        state: 'throttled',
+        rows: 1_200_000,
+        bytes: 160e6,
+      },
     })
     await page.locator('.report-run', { hasText: /Throttled.*1,200,000 · 160 MB/ }).waitFor()
     expect(errors).toEqual([])
@@ -160,13 +163,13 @@ test('LOG5, LOG6, LOG7 martillo logs follows an act across processes, and a bid 
   await expect
     .poll(
       async () =>
-        (await operator.logLines({ request: 'second' })).lines
+        (await apiOf(operator).searchLogs({ query: { request: 'second' } })).lines
           .map(({ event, role }) => `${role} ${event}`)
           .sort(),
       patience,
     )
     .toEqual(['notifier webhook', 'server request', 'state commit'])
-  const { lines } = await operator.logLines()
+  const { lines } = await apiOf(operator).searchLogs()
   expect(new Set(lines.flatMap((line) => line['trace'] ?? [])).size).toBe(2)
   const printed = succeeded(
     await martillo([

@@ -1,5 +1,6 @@
 /** Staff see the daily quota and a pause, and retry failed e-mail, in Chromium. */
 import { expect, onTestFinished, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { hasChromium, openChromium } from '../support/browser.ts'
@@ -20,7 +21,7 @@ test.runIf(hasChromium())(
       removeFolder(dataDir)
     })
     const http = houseHttp(house.url, house.operatorToken())
-    const { id: saleId } = await http.createSale({ title: 'Gala' })
+    const { id: saleId } = await apiOf(http).createSale({ body: { title: 'Gala' } })
     await addLots(http, saleId, 2)
     mail.reply = () => 550
     for (const lot of ['1', '2']) {
@@ -33,11 +34,11 @@ test.runIf(hasChromium())(
         name: 'Guest',
         email: `guest${lot}@example.org`,
       })
-      await http.inviteBuyer(guest.id)
+      await apiOf(http).inviteBuyer({ id: guest.id })
     }
     await until(
       'both invitations and both codes fail',
-      async () => (await http.mailStatus()).failures.length === 4,
+      async () => (await apiOf(http).showMail()).failures.length === 4,
       40_000,
     )
     mail.reply = () => 250
@@ -52,7 +53,7 @@ test.runIf(hasChromium())(
     expect(mail.messages).toHaveLength(2)
 
     mail.limits.messages = 0
-    await http.sendTestMail({ to: 'staff@example.org' })
+    await apiOf(http).sendTestMail({ body: { to: 'staff@example.org' } })
     await page.evaluate(`location.hash = '#/manage/${saleId}/invoices'`)
     await page.getByText('has room for 1 of these 2 messages').waitFor()
     await page.getByText('sending limit is reached').waitFor()

@@ -3,6 +3,7 @@
  * restarted. Skipped if Chromium is not installed.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { freePort, type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
@@ -32,18 +33,20 @@ afterAll(async () => {
 async function traderOn(name: string, locale: string): Promise<{ page: Page; token: string }> {
   const operator = houseHttp(house.url, house.operatorToken())
   const { id: subject, token } = await operator.registerBuyer({ name, interests: [] })
-  await operator.runMarket('/accounts', { marketId, subject })
+  await apiOf(operator).configureAccount({ body: { marketId, subject } })
   for (const [asset, amount] of [
     ['USD', 1_000_000],
     ['GOLD', 500],
   ] as const)
-    await operator.runMarket('/transfers', {
-      id: `${name}-${asset}`,
-      marketId,
-      subject,
-      asset,
-      amount,
-      direction: 'deposit',
+    await apiOf(operator).moveFunds({
+      body: {
+        id: `${name}-${asset}`,
+        marketId,
+        subject,
+        asset,
+        amount,
+        direction: 'deposit',
+      },
     })
   const page = await (await browser.newContext({ locale })).newPage()
   page.setDefaultTimeout(120_000)
@@ -59,9 +62,11 @@ test.runIf(here)(
   'CLIENT26 two people trade, each in its language, and the house dies in between',
   async () => {
     const operator = houseHttp(house.url, house.operatorToken())
-    await operator.runMarket('/markets', { id: marketId, feesTo: 'house' })
-    await operator.runMarket('/books', { id: bookId, base: 'GOLD', quote: 'USD', tick: 5, takerPpm: 1_000 })
-    await operator.runMarket(`/books/${bookId}/phase`, { phase: 'continuous' })
+    await apiOf(operator).createMarket({ body: { id: marketId, feesTo: 'house' } })
+    await apiOf(operator).createBook({
+      body: { id: bookId, base: 'GOLD', quote: 'USD', tick: 5, takerPpm: 1_000 },
+    })
+    await apiOf(operator).changePhase({ id: bookId, body: { phase: 'continuous' } })
     const ana = (await traderOn('Ana', 'es-ES')).page
     const { page: bob, token } = await traderOn('Bob', 'en-US')
 

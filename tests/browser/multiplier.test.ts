@@ -2,7 +2,6 @@
 import { extractText } from 'unpdf'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { apiOf } from '../../clients/core/api/index.ts'
-import { issueInvoices } from '../../clients/core/billing/invoices.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { paperKinds } from '../../protocol/office/billing/giving-terms.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
@@ -74,22 +73,26 @@ async function openCheckout(id: SaleId): Promise<void> {
 
 test.runIf(here)('staff who cannot see reserves are warned when they change a quantity', async () => {
   const closesAt = Date.now() + 86_400_000
-  const { id } = await http.createSale({ title: 'Barn sale', closesAt, auctioneers: ['colin'] })
-  await http.createLot(id, { lot: '1', title: 'Gates', openingBid: 10_00, reserve: 90_00 })
+  const { id } = await apiOf(http).createSale({
+    body: { title: 'Barn sale', closesAt, auctioneers: ['colin'] },
+  })
+  await apiOf(http).createLot({ id, body: { lot: '1', title: 'Gates', openingBid: 10_00, reserve: 90_00 } })
 
   const phone = await signIn(await tokenFor(house, 'colin', 'seller'), screens.phone)
   await phone.goto(`${house.url}/#/edit/${lotIdOf(id, '1')}`)
   await phone.getByLabel('Times the money').fill('4')
   await findButton(phone, 'Save').click()
   await look(phone, 'may have a reserve that you cannot see', 'unseen-reserve')
-  expect((await http.auctionTerms(lotIdOf(id, '1'))).multiplier).toBeUndefined()
+  expect((await apiOf(http).showTerms({ id: lotIdOf(id, '1') })).multiplier).toBeUndefined()
 
   await findButton(phone, 'Change the quantity').click()
-  await expect.poll(async () => (await http.auctionTerms(lotIdOf(id, '1'))).multiplier).toBe(4)
+  await expect.poll(async () => (await apiOf(http).showTerms({ id: lotIdOf(id, '1') })).multiplier).toBe(4)
 })
 
 test.runIf(here)('the panels go from a spreadsheet to a corrected bill', async () => {
-  const { id } = await http.createSale({ title: 'Farm sale', charges, closesAt: Date.now() + 86_400_000 })
+  const { id } = await apiOf(http).createSale({
+    body: { title: 'Farm sale', charges, closesAt: Date.now() + 86_400_000 },
+  })
   await page.goto(`${house.url}/#/manage/${id}/catalogue`)
   await page
     .getByLabel('Catalogue file')
@@ -124,7 +127,7 @@ test.runIf(here)('the panels go from a spreadsheet to a corrected bill', async (
   await http.manage(lotId, 'close')
   await waitForText(phone, 'Your total is $100.')
 
-  await issueInvoices(http, id)
+  await apiOf(http).issueInvoices({ id })
   await page.goto(`${house.url}/#/manage/${id}/results`)
   await findButton(page, 'Change lot 1').click()
   await page.getByLabel('Quantity').fill('19')
@@ -147,8 +150,11 @@ test.runIf(here)('the panels go from a spreadsheet to a corrected bill', async (
 })
 
 test.runIf(here)('a week later the clerk sells more to the dealer, who is still exempt', async () => {
-  const { id } = await http.createSale({ title: 'Next week', charges, mode: 'live' })
-  await http.createLot(id, { lot: '1', title: 'Gate posts', openingBid: 4_00, multiplier: 30 })
+  const { id } = await apiOf(http).createSale({ body: { title: 'Next week', charges, mode: 'live' } })
+  await apiOf(http).createLot({
+    id,
+    body: { lot: '1', title: 'Gate posts', openingBid: 4_00, multiplier: 30 },
+  })
   await admitDealer(id)
 
   await page.goto(`${house.url}/#/desk/${id}`)
@@ -214,10 +220,12 @@ test.runIf(here)(
       name: 'Cleo',
       commission: { bands: [] },
     })
-    const { id } = await http.createSale({
-      title: 'An estate',
-      mode: 'silent',
-      closesAt: Date.now() + 86_400_000,
+    const { id } = await apiOf(http).createSale({
+      body: {
+        title: 'An estate',
+        mode: 'silent',
+        closesAt: Date.now() + 86_400_000,
+      },
     })
     const terms = {
       title: 'Chairs',
@@ -226,7 +234,10 @@ test.runIf(here)(
       multiplier: 20,
       private: { consignor: 'Cleo' },
     }
-    const { id: lot } = await http.createLot(id, { ...terms, lot: '1', increments: [{ from: 0, step: 7 }] })
+    const { id: lot } = await apiOf(http).createLot({
+      id,
+      body: { ...terms, lot: '1', increments: [{ from: 0, step: 7 }] },
+    })
     await checkPages(page, [`projector/${id}`])
 
     async function bidAs(name: string, amount: number): Promise<string> {
@@ -249,7 +260,7 @@ test.runIf(here)(
     await mail.next('di@example.org', /outbid/i)
 
     await http.manage(lot, 'close')
-    const { invoices } = await issueInvoices(http, id)
+    const { invoices } = await apiOf(http).issueInvoices({ id })
     await checkPdf(`/invoices/${invoices[0]?.id}/pdf`)
     await checkPdf(`/sales/${id}/statements/${cleo.id}/pdf`)
     await checkPages(phone, [`auction/${lot}`, 'bids'])

@@ -1,6 +1,6 @@
 /** Staff move a gala to a new date and back, and enter a maximum and an offer for guests, in Chromium. */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
-import { listSaleOffers } from '../../clients/core/billing/resale.ts'
+import { apiOf } from '../../clients/core/api/index.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { formatLocalTime } from '../../protocol/values/local-time.ts'
 import { houseHttp } from '../support/bidder.ts'
@@ -39,15 +39,20 @@ async function openGala() {
     { id: 'art', title: 'Art', mode: 'silent', opensAt: at('18:00'), closesAt: at('20:00') },
     { id: 'stage', title: 'Stage', mode: 'live', opensAt: at('21:00') },
   ] as const
-  const { id } = await http.createSale({
-    title: 'Gala',
-    collection: 'The hall, on 7 October',
-    timeZone,
-    closesAt: at('22:00'),
-    sections: [...sections],
+  const { id } = await apiOf(http).createSale({
+    body: {
+      title: 'Gala',
+      collection: 'The hall, on 7 October',
+      timeZone,
+      closesAt: at('22:00'),
+      sections: [...sections],
+    },
   })
   for (const [index, { id: section }] of sections.entries())
-    await http.createLot(id, { lot: `${index + 1}`, title: 'Hamper', openingBid: 10_000, section })
+    await apiOf(http).createLot({
+      id,
+      body: { lot: `${index + 1}`, title: 'Hamper', openingBid: 10_000, section },
+    })
   const ann = houseHttp(house.url, await tokenFor(house, 'ann', 'bidder'))
   await ann.enterSale(id)
   await ann.placeBid({ auctionId: lotIdOf(id, '1'), amount: 10_000 })
@@ -126,6 +131,8 @@ test.runIf(here)(
     await page.getByLabel('Price to offer').fill('85')
     await expectAccessible(page, 'offer')
     await submitDialog(page, {}, 'Send offer')
-    expect((await listSaleOffers(http, id)).offers).toMatchObject([{ bidderId: 'ann', price: 8_500 }])
+    expect((await apiOf(http).listSaleOffers({ id })).offers).toMatchObject([
+      { bidderId: 'ann', price: 8_500 },
+    ])
   },
 )

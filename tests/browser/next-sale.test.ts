@@ -1,5 +1,6 @@
 /** Staff rehearse a sale, sell a second one, and start the next sale from this one, in Chromium. */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
@@ -53,18 +54,20 @@ beforeAll(async () => {
   browser = await openChromium()
   const charges = { premium: [{ from: 0, basisPoints: 2_200 }] }
   id = (
-    await http.createSale({
-      title: 'Spring',
-      mode: 'silent',
-      closesAt: Date.now() + 9_000_000,
-      conditions: 'Pay on the day',
-      description: 'Viewing on 3 April',
-      collection: 'Hill Farm, 4 April',
-      charges,
+    await apiOf(http).createSale({
+      body: {
+        title: 'Spring',
+        mode: 'silent',
+        closesAt: Date.now() + 9_000_000,
+        conditions: 'Pay on the day',
+        description: 'Viewing on 3 April',
+        collection: 'Hill Farm, 4 April',
+        charges,
+      },
     })
   ).id
   for (const lot of ['1', '2', '3', '4'])
-    await http.createLot(id, { lot, title: `Holiday ${lot}`, openingBid: 10_000 })
+    await apiOf(http).createLot({ id, body: { lot, title: `Holiday ${lot}`, openingBid: 10_000 } })
   page = await signIn(house.operatorToken(), 'desktop')
 })
 afterEach(() => expect(errors.splice(0)).toEqual([]))

@@ -1,6 +1,7 @@
 /** The office's frame and catalogue on a phone: what the first screen shows, and what one hand can do there. */
 import type { Locator } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { SaleId, SubjectId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
@@ -41,7 +42,7 @@ afterAll(async () => {
 
 /** Opens a page of a new sale with twelve lots. */
 async function openSale(section: string, locale = 'en-US'): Promise<{ id: SaleId; page: Page }> {
-  const { id } = await http.createSale({ title: saleTitle })
+  const { id } = await apiOf(http).createSale({ body: { title: saleTitle } })
   await addLots(http, id, 12)
 
   const phone = { viewport: screens.phone, isMobile: true, hasTouch: true, locale }
@@ -52,7 +53,7 @@ async function openSale(section: string, locale = 'en-US'): Promise<{ id: SaleId
 
 async function placeBid(id: SaleId, lot: string): Promise<void> {
   const bidder = houseHttp(house.url, await tokenFor(house, 'ann', 'bidder'))
-  await http.admitBidder(id, { bidderId: 'ann' as SubjectId, status: 'approved' })
+  await apiOf(http).admitBidder({ id, body: { bidderId: 'ann' as SubjectId, status: 'approved' } })
   await bidder.placeBid({ auctionId: lotIdOf(id, lot), amount: 10_000 })
 }
 

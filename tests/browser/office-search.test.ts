@@ -18,7 +18,7 @@ test.runIf(hasChromium())('SEARCH1: one box leads to an invoice, a guest and a l
   })
   const http = houseHttp(house.url, house.operatorToken())
   const api = apiOf(http)
-  const { id } = await http.createSale({ title: 'Gala' })
+  const { id } = await apiOf(http).createSale({ body: { title: 'Gala' } })
   await addLots(http, id, 2)
   for (const name of ['Ann <b>Núñez</b>', 'Bob Stone']) await api.addPerson({ body: { name, saleId: id } })
   await api.placeFloorBid({ id: lotIdOf(id, '1'), body: { paddle: 1, amount: sampleLot(1).openingBid } })

@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
@@ -119,7 +120,7 @@ describe.runIf(hasChromium())('in a browser', () => {
     const page = await openPhone()
     const video = await startVideoSource(page)
     try {
-      await operator().createSale({ title: 'Autumn' })
+      await apiOf(operator()).createSale({ body: { title: 'Autumn' } })
       await page.goto(`${house.url}/#/sign-in/${house.operatorToken()}`)
       await page.getByText('You are signed in.').waitFor()
       await page.evaluate("location.hash = '#/office/new-sale'")

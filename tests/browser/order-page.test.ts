@@ -8,7 +8,7 @@ import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { json } from 'node:stream/consumers'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { issueInvoices, markOrder } from '../../clients/core/billing/index.ts'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { AuctionId, SubjectId } from '../../protocol/ids.ts'
 import { hasPostgres } from '../../services/after-sale/testing/postgres.ts'
 import { houseHttp } from '../support/bidder.ts'
@@ -114,7 +114,7 @@ test.runIf(here)('AFTER14 a lot that is bought is delivered, on the page, within
   await ada.getByRole('heading', { name: "A ship's clock" }).waitFor()
   await ada.getByText('MX-1').first().waitFor()
   const pdf = ada.getByRole('button', { name: 'Invoice (PDF)' })
-  await issueInvoices(operator, { auctionId: id })
+  await apiOf(operator).issueAuctionInvoices({ id })
   const [download] = await Promise.all([ada.waitForEvent('download'), pdf.click()])
   expect(download.suggestedFilename()).toMatch(/\.pdf$/)
   expect(complaints).toEqual([])
@@ -130,7 +130,7 @@ test.runIf(here)('AFTER14 an order that cannot be delivered says so while it is 
   })
   const { token } = await operator.registerBuyer({ name: 'Bob', interests: [] })
   carrierStatus = 202
-  await houseHttp(house.url, token).direct(auctionId as AuctionId, 'buy-now', {})
+  await apiOf(houseHttp(house.url, token)).buyNow({ id: auctionId as AuctionId })
   const bob = await pageOf(token)
   await bob.goto(`${house.url}/#/account`)
   const bought = bob.getByRole('region', { name: 'Your purchases' })
@@ -142,7 +142,7 @@ test.runIf(here)('AFTER14 an order that cannot be delivered says so while it is 
   const staff = await pageOf(house.operatorToken())
   await staff.goto(bob.url())
   await staff.getByText('The carrier did not deliver the lot (no such address).').waitFor()
-  await markOrder(operator, order?.id ?? '', { status: 'failed' })
+  await apiOf(operator).markOrder({ id: order?.id ?? '', body: { status: 'failed' } })
   await bob.getByText('Reason: no such address. The payment was refunded.').waitFor()
   await expect
     .poll(() => bob.locator('.step').allTextContents())
@@ -182,14 +182,16 @@ test.runIf(here)('PAGE12 the underbidder sees who else watches, and later buys t
   await cy.getByText('2 watching').waitFor()
   await houseHttp(house.url, second.token).placeBid({ auctionId, amount: 1_000 })
   await houseHttp(house.url, first.token).placeBid({ auctionId, amount: 2_000 })
-  await operator.direct(auctionId, 'close', {})
+  await apiOf(operator).closeAuction({ id: auctionId })
   await cy.getByText('2 watching').waitFor({ state: 'hidden' })
 
   await cy.goto(`${house.url}/#/account`)
   const offers = cy.getByRole('region', { name: 'Second-chance offer' })
   await offers.getByRole('button', { name: 'Accept A globe' }).click()
   await cy.getByRole('dialog').getByRole('button', { name: 'Go back' }).click()
-  expect(await houseHttp(house.url, second.token).offers()).toMatchObject({ offers: [{ status: 'open' }] })
+  expect(await apiOf(houseHttp(house.url, second.token)).listOffers()).toMatchObject({
+    offers: [{ status: 'open' }],
+  })
   expect(await findingsOn(cy)).toEqual([])
   await offers.getByRole('button', { name: 'Accept A globe' }).click()
   await cy.getByRole('dialog').getByRole('button', { name: 'Accept' }).click()
@@ -223,7 +225,7 @@ test.runIf(here)(
     const terms = { title: 'A globe', openingBid: 100, buyNow: 900, durationMs: 3_600_000 }
     const { id } = await houseHttp(manual.url, sellerToken).createAuction(terms)
     const { token } = await operator.registerBuyer({ name: 'Ada', interests: [] })
-    await houseHttp(manual.url, token).direct(id, 'buy-now', {})
+    await apiOf(houseHttp(manual.url, token)).buyNow({ id })
     const ada = await pageOf(token, manual.url)
     const sara = await pageOf(sellerToken, manual.url)
     for (const page of [ada, sara]) {
@@ -290,7 +292,10 @@ test.runIf(here)(
     await confirm('Confirm the new address', 'orders-address')
 
     const [failed] = (await operator.saleOrders({ buyer: eve.id })).orders
-    await markOrder(operator, failed?.id ?? '', { status: 'failed', reason: 'Nobody was at home' })
+    await apiOf(operator).markOrder({
+      id: failed?.id ?? '',
+      body: { status: 'failed', reason: 'Nobody was at home' },
+    })
     await page.getByRole('button', { name: 'Resolve' }).click()
     await confirm('Send again', 'orders-send-again')
     await page.getByRole('button', { name: 'To pack 1' }).waitFor()
@@ -316,7 +321,7 @@ test.runIf(here)(
     const listOrders = async () => (await operator.saleOrders({ buyer: bea.id })).orders
     await expect.poll(listOrders).toHaveLength(3)
     for (const { auctionId, id } of await listOrders())
-      if (auctionId !== `${saleId}:3`) await markOrder(operator, id, { status: 'paid' })
+      if (auctionId !== `${saleId}:3`) await apiOf(operator).markOrder({ id, body: { status: 'paid' } })
 
     const page = await pageOf(clerk.token, manual.url)
     await page.goto(`${manual.url}/#/office/orders`)

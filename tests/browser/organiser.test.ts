@@ -1,6 +1,7 @@
 /** An organiser prepares a school auction on her laptop, and goes on from her phone. */
 import sharp from 'sharp'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import { detailsOf } from '../../protocol/auctions/lot-details.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
@@ -39,11 +40,13 @@ describe.runIf(hasChromium())('an organiser', () => {
     mail = await startMailServer()
     house = await startHouse({ dataDir, env: mail.env })
     http = houseHttp(house.url, house.operatorToken())
-    const sale = await http.createSale({
-      title: 'School auction',
-      description: 'Buy <b>tickets</b> at https://tickets.example/gala.',
-      mode: 'silent',
-      closesAt: Date.now() + 86_400_000,
+    const sale = await apiOf(http).createSale({
+      body: {
+        title: 'School auction',
+        description: 'Buy <b>tickets</b> at https://tickets.example/gala.',
+        mode: 'silent',
+        closesAt: Date.now() + 86_400_000,
+      },
     })
     saleId = sale.id
 
@@ -107,7 +110,7 @@ describe.runIf(hasChromium())('an organiser', () => {
 
     await findLink(steps, 'Print the cards').waitFor()
     await waitForText(steps, /how to pay.*tax ID/)
-    await http.configureHouse({ taxId: '12-3456789', paymentInstructions: 'At the desk' })
+    await apiOf(http).configureHouse({ body: { taxId: '12-3456789', paymentInstructions: 'At the desk' } })
     await findLink(steps, 'Fill in').waitFor({ state: 'detached' })
   })
 
@@ -148,7 +151,7 @@ describe.runIf(hasChromium())('an organiser', () => {
       await findButton(phone, 'Review changes').tap()
       await findButton(phone, 'Import').tap()
       await waitForText(phone, 'Import finished.')
-      return (await http.catalogue(saleId)).lots.map(({ item }) =>
+      return (await apiOf(http).listCatalogue({ id: saleId })).lots.map(({ item }) =>
         detailsOf(item).images?.map(({ width }) => width),
       )
     }

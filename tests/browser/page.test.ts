@@ -4,6 +4,7 @@
  */
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
@@ -194,30 +195,35 @@ test.runIf(here)(
     await vouchFor(operator, 'abe')
     const { token } = await operator.issueToken({ subject: 'abe' as SubjectId, roles: ['seller'] })
     const seller = houseHttp(house.url, token)
-    const sale = await seller.createSale({
-      title: script('Clocks'),
-      place: script('Great Room'),
-      charges: {
-        premium: [{ from: 0, basisPoints: 2_500 }],
-        taxBasisPoints: 2_000,
-        taxOn: 'premium',
-        feePerLot: 0,
+    const sale = await apiOf(seller).createSale({
+      body: {
+        title: script('Clocks'),
+        place: script('Great Room'),
+        charges: {
+          premium: [{ from: 0, basisPoints: 2_500 }],
+          taxBasisPoints: 2_000,
+          taxOn: 'premium',
+          feePerLot: 0,
+        },
+        needsApproval: true,
       },
-      needsApproval: true,
     })
     for (const lot of ['2', '1'])
-      await seller.createLot(sale.id, {
-        lot,
-        title: script(`Globe ${lot}`),
-        tags: [],
-        openingBid: 1_000,
-        durationMs: 3_600_000 * Number(lot),
-        item: {
-          estimate: script('20'),
-          description: { es: `**Viejo** ${script('mundo')}`, en: `**Old** ${script('world')}` },
-          images: [{ url: 'https://images.example/globe.svg', alt: script('A globe') }],
-          provenance: [script('Blaeu')],
-          [script('maker')]: script('Blaeu'),
+      await apiOf(seller).createLot({
+        id: sale.id,
+        body: {
+          lot,
+          title: script(`Globe ${lot}`),
+          tags: [],
+          openingBid: 1_000,
+          durationMs: 3_600_000 * Number(lot),
+          item: {
+            estimate: script('20'),
+            description: { es: `**Viejo** ${script('mundo')}`, en: `**Old** ${script('world')}` },
+            images: [{ url: 'https://images.example/globe.svg', alt: script('A globe') }],
+            provenance: [script('Blaeu')],
+            [script('maker')]: script('Blaeu'),
+          },
         },
       })
     const first = lotIdOf(sale.id, '1')
@@ -242,7 +248,7 @@ test.runIf(here)(
     const kept = origins[0]?.localStorage.find(({ name }) => name === 'martillo.identity')?.value ?? ''
     const own = houseHttp(house.url, (JSON.parse(kept) as { token: string }).token)
     const { bidderId } = await own.paddle(sale.id)
-    await seller.admitBidder(sale.id, { bidderId, status: 'approved', limit: 200_000 })
+    await apiOf(seller).admitBidder({ id: sale.id, body: { bidderId, status: 'approved', limit: 200_000 } })
     await tab.getByText('Your limit is $2,000, and you have $2,000 left.').waitFor()
 
     await front.getByText('Bid another amount').click()
@@ -254,9 +260,9 @@ test.runIf(here)(
     const refusal = front.getByText('ask the seller for a higher limit')
     await refusal.waitFor()
     // The refusal goes when staff raise the limit.
-    await seller.admitBidder(sale.id, { bidderId, status: 'approved', limit: 400_000 })
+    await apiOf(seller).admitBidder({ id: sale.id, body: { bidderId, status: 'approved', limit: 400_000 } })
     await refusal.waitFor({ state: 'detached' })
-    await seller.admitBidder(sale.id, { bidderId, status: 'approved', limit: 200_000 })
+    await apiOf(seller).admitBidder({ id: sale.id, body: { bidderId, status: 'approved', limit: 200_000 } })
     await amount.fill('1000')
     await front.getByText('You would pay at most $1,300').waitFor()
     await front.getByRole('button', { name: 'Place bid' }).click()
@@ -264,9 +270,9 @@ test.runIf(here)(
     await front.getByText('You are in the lead', { exact: true }).waitFor()
     await tab.getByText('Your limit is $2,000, and you have $1,000 left.').waitFor()
 
-    await seller.direct(first, 'announce', { text: script('The stand is later') })
+    await apiOf(seller).announce({ id: first, body: { text: script('The stand is later') } })
     await front.getByText('The stand is later').waitFor()
-    await seller.direct(first, 'announce', { kind: 'fair_warning', text: 'Fair warning' })
+    await apiOf(seller).announce({ id: first, body: { kind: 'fair_warning', text: 'Fair warning' } })
     await front.getByText('Fair warning').waitFor()
     await tab.evaluate(`new MutationObserver(() => {
       window.wasHeld ||= document.querySelector('.front .bid-button[data-held=subject]') !== null
@@ -279,7 +285,7 @@ test.runIf(here)(
     await tab.getByRole('button', { name: 'Results' }).click()
     await tab.getByRole('list', { name: 'Lots' }).getByText('You won').waitFor()
     // Reopening features the lot again, with the reader in the lead.
-    await seller.direct(first, 'reopen', { reason: 'a bid was not seen' })
+    await apiOf(seller).reopenLot({ id: first, body: { reason: 'a bid was not seen' } })
     await front.getByRole('link', { name: 'Globe 1' }).waitFor()
     await front.getByText('You are in the lead', { exact: true }).waitFor()
     await tab.getByText('Your limit is $2,000, and you have $1,000 left.').waitFor()
@@ -300,7 +306,7 @@ test.runIf(here)(
         .locator('.lot-images img')
         .evaluate((image) => (image as unknown as { naturalWidth: number }).naturalWidth === 40),
     )
-    await seller.admitBidder(sale.id, { bidderId, status: 'blocked' })
+    await apiOf(seller).admitBidder({ id: sale.id, body: { bidderId, status: 'blocked' } })
     await tab.getByText('Paddle 1 is blocked').waitFor()
     await tab.goto(`${house.url}/#/bids`)
     await tab
@@ -315,11 +321,14 @@ test.runIf(here)(
 
 test.runIf(here)('a guest on a phone bids in three screens, and no tap does more than it shows', async () => {
   const operator = houseHttp(house.url, house.operatorToken())
-  const sale = await operator.createSale({ title: 'Gala', conditions: 'Pay tonight.' })
+  const sale = await apiOf(operator).createSale({ body: { title: 'Gala', conditions: 'Pay tonight.' } })
   const terms = { tags: [], openingBid: 2_500, increments: [{ from: 0, step: 500 }], durationMs: 3_600_000 }
-  const { id } = await operator.createLot(sale.id, { ...terms, lot: '1', title: 'A quilt' })
+  const { id } = await apiOf(operator).createLot({
+    id: sale.id,
+    body: { ...terms, lot: '1', title: 'A quilt' },
+  })
   const later = { ...terms, lot: '7', title: 'A clock', opensAt: Date.now() + 3_600_000 }
-  const { id: laterId } = await operator.createLot(sale.id, later)
+  const { id: laterId } = await apiOf(operator).createLot({ id: sale.id, body: later })
   const phone = await openPage(await browser.newContext({ viewport: { width: 390, height: 844 } }))
   const button = (name: string) => phone.getByRole('button', { name, exact: true })
   const countBids = async () => (await operator.bids(id, {})).bids.length

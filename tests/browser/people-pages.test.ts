@@ -1,6 +1,7 @@
 /** An organiser uses the People, Staff and Organisation pages in Chromium, by their visible labels. */
 
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
@@ -71,7 +72,7 @@ const guestList = [
 
 test.runIf(here)('an organiser imports guests, adds a walk-in, and sees the winner by name', async () => {
   const http = houseHttp(house.url, house.operatorToken())
-  const { id } = await http.createSale({ title: 'Gala' })
+  const { id } = await apiOf(http).createSale({ body: { title: 'Gala' } })
   await addLots(http, id, 1)
   const page = await openOffice('Gala', 'Guests')
   const dialog = page.getByRole('dialog')
@@ -83,7 +84,7 @@ test.runIf(here)('an organiser imports guests, adds a walk-in, and sees the winn
   await sees(dialog, 'To import: 2. Already here: 0. With problems: 1.')
   await sees(dialog, /Row 5 repeats "Ann Lee"/)
   await sees(dialog, /Row 6, column C/)
-  expect((await http.people()).people).toEqual([])
+  expect((await apiOf(http).listPeople()).people).toEqual([])
   expect(await findingsOn(page)).toEqual([])
   await press(dialog, 'Import guests')
   await sees(dialog, 'Imported: 2.')
@@ -120,7 +121,9 @@ test.runIf(here)('an organiser imports guests, adds a walk-in, and sees the winn
   await dialog.getByLabel('I know that this e-mail address is theirs').check()
   await press(dialog, 'Save')
   await sees(page, 'walter@example.org')
-  expect((await http.people({ q: 'walter' })).people).toMatchObject([{ emailStatus: 'vouched' }])
+  expect((await apiOf(http).listPeople({ query: { q: 'walter' } })).people).toMatchObject([
+    { emailStatus: 'vouched' },
+  ])
 
   await openSaleTab(page, 'Guests')
   await press(page, 'Invite everyone')
@@ -148,7 +151,7 @@ test.runIf(here)('an organiser imports guests, adds a walk-in, and sees the winn
   await sees(page, 'Sell to Paddle 77 (Ann Lee)')
   // The next automatic number is lower than the printed ones.
   const late = await houseHttp(house.url).registerBuyer({ name: 'Late Larry' })
-  await http.admitBidder(id, { bidderId: late.id, status: 'waiting' })
+  await apiOf(http).admitBidder({ id, body: { bidderId: late.id, status: 'waiting' } })
   await sees(page.getByRole('region', { name: 'Paddle requests' }), 'Late Larry')
   await page.goto(`${house.url}/#/room/${id}`)
   // The desk and the invitation's toast name her until they are gone.
@@ -169,7 +172,7 @@ test.runIf(here)('an organiser sets up the organisation, tests e-mail, and invit
   await page.getByLabel('Phone').check()
   await press(page, 'Save')
   await sees(page, 'Saved.')
-  expect((await houseHttp(house.url, house.operatorToken()).house()).settings).toMatchObject({
+  expect((await apiOf(houseHttp(house.url, house.operatorToken())).showHouse()).settings).toMatchObject({
     organisationName: 'Friends of the Museum',
     timeZone: 'Europe/Madrid',
     requiredContact: ['phone'],
@@ -183,7 +186,7 @@ test.runIf(here)('an organiser sets up the organisation, tests e-mail, and invit
   await sees(page, 'The mail server accepted the message.')
   await mail.next('olga@example.org')
 
-  await houseHttp(house.url, house.operatorToken()).createSale({ title: 'Spring sale' })
+  await apiOf(houseHttp(house.url, house.operatorToken())).createSale({ body: { title: 'Spring sale' } })
   await follow(page, 'Staff')
   await page.getByLabel('Name', { exact: true }).fill('Clara')
   await expect.poll(() => page.getByLabel('Role').inputValue()).toBe('volunteer')

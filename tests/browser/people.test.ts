@@ -5,6 +5,7 @@
 
 import { readFileSync } from 'node:fs'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
@@ -252,7 +253,7 @@ test.runIf(here)(
   'without mail, in Spanish: required details, a warning at sign-out, and a link from staff',
   async () => {
     const operator = operatorOf(withoutMail)
-    await operator.configureHouse({ requiredContact: ['phone', 'postalAddress'] })
+    await apiOf(operator).configureHouse({ body: { requiredContact: ['phone', 'postalAddress'] } })
     const page = await openPhone(withoutMail, '#/account', 'es-PE')
     await sees(page, 'Pide al personal un código QR')
     await page.getByLabel('Tu nombre').fill('Inés')
@@ -273,14 +274,14 @@ test.runIf(here)(
     await sees(page, 'tendrás que pedir un código QR')
     await press(page.getByRole('dialog'), 'Salir')
     await page.locator('.account-link', { hasText: 'Entrar' }).waitFor()
-    await go(page, new URL((await operator.createBuyerSignInLink(id)).url).hash)
+    await go(page, new URL((await apiOf(operator).createBuyerSignInLink({ id })).url).hash)
     await page.locator('.account-link', { hasText: 'Inés' }).waitFor()
     expect(new URL(page.url()).hash).toBe('#/')
   },
 )
 
 test.runIf(here)('SIGNIN9 a registration and a sign-out reach the other tabs', async () => {
-  await operatorOf(withoutMail).configureHouse({ requiredContact: [] })
+  await apiOf(operatorOf(withoutMail)).configureHouse({ body: { requiredContact: [] } })
   const { id } = await addLot(withoutMail, 'A shared tablet')
   const tablet = await browser.newContext({ locale: 'en-US' })
   const first = await tablet.newPage()

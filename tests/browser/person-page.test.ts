@@ -1,6 +1,7 @@
 /** A volunteer on a phone finds a guest, and answers what she has won, what she owes, and whether her receipt was sent. */
 import { memoize } from 'es-toolkit'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
@@ -49,15 +50,21 @@ describe.runIf(hasChromium())('the page of a person', () => {
     house = await startHouse({ dataDir, env: mail.env })
     browser = await openChromium()
     http = houseHttp(house.url, house.operatorToken())
-    saleId = (await http.createSale({ title: 'Spring Gala for the Friends of the Museum', mode: 'silent' }))
-      .id
+    saleId = (
+      await apiOf(http).createSale({
+        body: { title: 'Spring Gala for the Friends of the Museum', mode: 'silent' },
+      })
+    ).id
     for (const [lot, title] of ['A hamper', 'A weekend by the sea', 'A vase'].entries())
-      await http.createLot(saleId, { lot: String(lot + 1), title, openingBid: 10_000, durationMs: 3_600_000 })
+      await apiOf(http).createLot({
+        id: saleId,
+        body: { lot: String(lot + 1), title, openingBid: 10_000, durationMs: 3_600_000 },
+      })
 
     for (const [at, name] of names.entries()) {
       const paddle = at + 1
       const email = `guest${paddle}@example.org`
-      ids.push((await http.addPerson({ saleId, name, paddle, email })).id)
+      ids.push((await apiOf(http).addPerson({ body: { saleId, name, paddle, email } })).id)
       await send('donations', { paddle, amount: 5_000 })
     }
     await bid('1', 1, 15_000)

@@ -37,24 +37,30 @@ const importResults = (id: string, body: HttpBodyOf<'importResults'>) =>
 
 /** At 100.00 each, the platform's paddle 900 has lot 1, and Ann has lots 2 and 3. Lots 4 and 5 are unsold. */
 async function holdSale() {
-  const { id } = await http.createSale({
-    title: 'Antiques',
-    mode: 'live',
-    charges: { premium: [{ from: 0, basisPoints: 2_000 }] },
+  const { id } = await apiOf(http).createSale({
+    body: {
+      title: 'Antiques',
+      mode: 'live',
+      charges: { premium: [{ from: 0, basisPoints: 2_000 }] },
+    },
   })
-  await http.importPeople({
-    saleId: id,
-    people: [
-      { name: 'Platform', paddle: 900 },
-      { ...ann, paddle: 7 },
-    ],
+  await apiOf(http).importPeople({
+    body: {
+      saleId: id,
+      people: [
+        { name: 'Platform', paddle: 900 },
+        { ...ann, paddle: 7 },
+      ],
+    },
   })
   for (const lot of ['1', '2', '3', '4', '5'])
-    await http.createLot(id, { lot, title: 'Chair', openingBid: 1_000, reserve: 5_000 })
+    await apiOf(http).createLot({ id, body: { lot, title: 'Chair', openingBid: 1_000, reserve: 5_000 } })
   for (const [lot, paddle] of Object.entries({ 1: 900, 2: 7, 3: 7 }))
     await http.send('POST', `/auctions/${lotIdOf(id, lot)}/paper-result`, { paddle, amount: 10_000 })
   const listPurchases = async () =>
-    (await http.purchases(id)).purchases.map(({ lot, name, premium }) => `${lot} ${name} ${premium}`)
+    (await apiOf(http).listPurchases({ id })).purchases.map(
+      ({ lot, name, premium }) => `${lot} ${name} ${premium}`,
+    )
   return { id, listPurchases }
 }
 
@@ -97,7 +103,7 @@ test('an import sells nothing twice, reports conflicts, and charges its premium 
     '4 Ann Lee 4600',
   ])
 
-  const last = (await http.purchases(id)).purchases.at(-1)
+  const last = (await apiOf(http).listPurchases({ id })).purchases.at(-1)
   await http.send('POST', `/purchases/${last?.id}/void`, { reason: 'She never paid' })
   expect(await send({ results: [rows[2]] })).toBe('conflict:cancelled')
 })
@@ -125,8 +131,9 @@ test('another premium replaces the invoice, once for each buyer, and the payment
 
 test('a buyer is never taken for a namesake, and a row that may be about another lot is a conflict', async () => {
   const { id } = await holdSale()
-  await http.importPeople({ saleId: id, people: [{ name: 'John Miller' }] })
-  for (const lot of ['6', '7', '8']) await http.createLot(id, { lot, title: 'Chair', openingBid: 1_000 })
+  await apiOf(http).importPeople({ body: { saleId: id, people: [{ name: 'John Miller' }] } })
+  for (const lot of ['6', '7', '8'])
+    await apiOf(http).createLot({ id, body: { lot, title: 'Chair', openingBid: 1_000 } })
   const john = { hammerPrice: 9_000, buyer: { name: 'John Miller' } }
   const body = {
     results: [
@@ -160,11 +167,11 @@ test('held mail goes out once, after its confirmation, and only about the final 
   const first = { results: [row('1', 'eve'), row('4', 'eve'), row('5', 'wrong')], platformPaddle: 900 }
   const held = await importResults(id, { ...first, holdsMail: true, premiumBasisPoints: 2_500 })
   expect(held.results).toMatchObject(Array(3).fill({ outcome: 'sold', isMailHeld: true }))
-  const wrong = (await http.purchases(id)).purchases.find(({ lot }) => lot === '5')
+  const wrong = (await apiOf(http).listPurchases({ id })).purchases.find(({ lot }) => lot === '5')
   await http.send('POST', `/purchases/${wrong?.id}/void`, { reason: 'A mistake' })
   /** Mail is sent in order, so this one arrives after any that the import has caused. */
   async function drainMail(lot: string): Promise<number[]> {
-    await http.createLot(id, { lot, title: 'Chair', openingBid: 1_000 })
+    await apiOf(http).createLot({ id, body: { lot, title: 'Chair', openingBid: 1_000 } })
     await importResults(id, { results: [row(lot, `last${lot}`)] })
     await expect.poll(() => countMail(`last${lot}`), { timeout: 30_000 }).toBe(1)
     return [countMail('eve'), countMail('wrong')]

@@ -91,7 +91,7 @@ async function expectReadable(page: Page, name: string): Promise<void> {
 
 /** Ann has won lot 2, and bids on lot 1. */
 async function furnishSale() {
-  const { id } = await operator.createSale({ title: 'Winter gala' })
+  const { id } = await apiOf(operator).createSale({ body: { title: 'Winter gala' } })
   await addLots(operator, id, 3)
   const ann = await register('Ann', id)
   const contested = lotIdOf(id, '1')
@@ -102,8 +102,8 @@ async function furnishSale() {
   await until('there is an order', async () => (await ann.http.saleOrders()).orders.length > 0)
   const { orders } = await ann.http.saleOrders()
   const { invoices } = await apiOf(operator).issueInvoices({ id, body: {} })
-  await operator.runMarket('/markets', { id: 'nyx', feesTo: 'house' })
-  await operator.runMarket('/books', { id: 'nyx:gold', base: 'GOLD', quote: 'USD', tick: 5 })
+  await apiOf(operator).createMarket({ body: { id: 'nyx', feesTo: 'house' } })
+  await apiOf(operator).createBook({ body: { id: 'nyx:gold', base: 'GOLD', quote: 'USD', tick: 5 } })
 
   // A new page of the router does not compile until it is listed here or in `StaffPage`.
   const visits: Visits = {
@@ -128,7 +128,7 @@ async function furnishSale() {
 
 describe.runIf(here)('a guest with text at 200%', () => {
   test('TAP11 TAP12 LIVE16 reads the bids and the next lots of a live sale in translation', async () => {
-    const { id } = await operator.createSale({ title: 'Spring clocks', mode: 'live' })
+    const { id } = await apiOf(operator).createSale({ body: { title: 'Spring clocks', mode: 'live' } })
     const lots = ['1', '2', '3'].map((lot) => ({ lot, title: 'A library globe', openingBid: 1_000_000 }))
     await operator.send('POST', `/sales/${id}/lots/batch`, { lots })
     const ann = await register('Ann', id)
@@ -222,7 +222,7 @@ describe.runIf(here)('a guest with text at 200%', () => {
   })
 
   test('TAP13 hears of a pause, and of a win that is taken back', async () => {
-    const { id } = await operator.createSale({ title: 'Spring gala' })
+    const { id } = await apiOf(operator).createSale({ body: { title: 'Spring gala' } })
     await addLots(operator, id, 2)
     const gil = await register('Gil', id)
     const globe = lotIdOf(id, '2')

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { tokenOf } from '../../bench/load/token.ts'
 import { createGala } from '../../bench/room/gala.ts'
 import { measurePhone, openPhone } from '../../bench/room/phone.ts'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium } from '../support/browser.ts'
@@ -125,9 +126,9 @@ test.runIf(here)(
   'going back declines an open question, and a reload brings back no dismissed announcement',
   async () => {
     const operator = houseHttp(house.url, house.operatorToken())
-    const sale = await operator.createSale({ title: 'Fair', mode: 'silent' })
+    const sale = await apiOf(operator).createSale({ body: { title: 'Fair', mode: 'silent' } })
     const terms = { lot: '2', title: 'A quilt', tags: [], openingBid: 2_000, durationMs: 3_600_000 }
-    const lot = await operator.createLot(sale.id, terms)
+    const lot = await apiOf(operator).createLot({ id: sale.id, body: terms })
     const token = await tokenOf(house.url, house.operatorToken(), 'hana')
     await houseHttp(house.url, token).enterSale(sale.id)
     const page = await browser.newPage()

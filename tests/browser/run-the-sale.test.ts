@@ -1,6 +1,7 @@
 /** "Run the sale" on a gala's night, and during a live sale. */
 import { range } from 'es-toolkit'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { HouseHttp } from '../../clients/core/index.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
@@ -30,7 +31,7 @@ describe.runIf(hasChromium())('Run the sale', () => {
   const open = keepSignedInPages(() => ({ browser, url: house.url }))
 
   async function openSale(terms: object): Promise<{ id: SaleId; page: Page }> {
-    const { id } = await operator.createSale({ title: 'Harbour lights', ...terms })
+    const { id } = await apiOf(operator).createSale({ body: { title: 'Harbour lights', ...terms } })
     const lots = range(1, 14).map((lot) => ({ lot: `${lot}`, title: `Hamper ${lot}`, openingBid: 2_000 }))
     await operator.send('POST', `/sales/${id}/lots/batch`, { lots })
     const options = { viewport: screens.desktop, locale: 'en-US' }

@@ -1,6 +1,7 @@
 /** A live sale's page in the weeks before its first call, and when that call comes. */
 import { range } from 'es-toolkit'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { HouseHttp } from '../../clients/core/index.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
@@ -33,7 +34,9 @@ describe.runIf(hasChromium())('a live sale ahead', () => {
   const open = keepSignedInPages(() => ({ browser, url: house.url }))
 
   async function createSale(terms: object): Promise<SaleId> {
-    const { id } = await operator.createSale({ title: 'Winter sale', mode: 'live', ...terms })
+    const { id } = await apiOf(operator).createSale({
+      body: { title: 'Winter sale', mode: 'live', ...terms },
+    })
     const lots = range(1, 41).map((lot) => ({ lot: `${lot}`, title: `Clock ${lot}`, openingBid: 10_000 }))
     await operator.send('POST', `/sales/${id}/lots/batch`, { lots })
     return id
@@ -73,7 +76,7 @@ describe.runIf(hasChromium())('a live sale ahead', () => {
     const page = await open(await tokenFor(house, 'bob', 'bidder'), `sale/${id}`, laptop)
     await waitForText(page, 'Date to be announced')
     const { version } = await operator.sale(id)
-    await operator.editSale(id, { version, opensAt: Date.now() + hourMs / 6 })
+    await apiOf(operator).editSale({ id, body: { version, opensAt: Date.now() + hourMs / 6 } })
     await waitForText(page.locator('.front'), 'Next · Lot 1')
   })
 })

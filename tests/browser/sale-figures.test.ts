@@ -29,9 +29,12 @@ async function openPhone(): Promise<Page> {
 }
 
 async function addSale(title: string, days: number, lots: readonly string[]): Promise<SaleId> {
-  const sale = await http.createSale({ title, closesAt: Date.now() + days * 86_400_000 })
+  const sale = await apiOf(http).createSale({ body: { title, closesAt: Date.now() + days * 86_400_000 } })
   for (const [at, name] of lots.entries())
-    await http.createLot(sale.id, { lot: String(at + 1), title: name, openingBid: 10_000 })
+    await apiOf(http).createLot({
+      id: sale.id,
+      body: { lot: String(at + 1), title: name, openingBid: 10_000 },
+    })
   return sale.id
 }
 

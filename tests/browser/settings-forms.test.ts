@@ -144,7 +144,7 @@ const forms: readonly SettingsForm[] = [
     onChange: 'warns',
     owner: { Title: 'Large hamper' },
     colleague: { 'Opening bid': '70' },
-    read: () => houseHttp(house.url, house.operatorToken()).auctionTerms(lotIdOf(id, '1')),
+    read: () => apiOf(houseHttp(house.url, house.operatorToken())).showTerms({ id: lotIdOf(id, '1') }),
     expected: { title: 'Large hamper', openingBid: 7_000 },
   },
   {

@@ -1,6 +1,7 @@
 /** An operator gives out jobs, each person gets their own pages, and a bookkeeper reads the history, in Chromium. */
 
 import { expect, onTestFinished, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { InvoicesBody } from '../../protocol/office/billing/invoices.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
@@ -22,11 +23,11 @@ test.runIf(hasChromium())(
     const http = houseHttp(house.url, house.operatorToken())
     const anonymous = houseHttp(house.url)
     const invite = async (name: string, role: 'seller' | 'bookkeeper') =>
-      (await anonymous.redeemSignInCode((await http.inviteStaff({ name, role })).code)).token
+      (await anonymous.redeemSignInCode((await apiOf(http).inviteStaff({ body: { name, role } })).code)).token
     const cashier = await invite('Cas', 'seller')
     const door = await invite('Dora', 'seller')
     const bookkeeper = await invite('Bo', 'bookkeeper')
-    const { id } = await http.createSale({ title: 'Gala' })
+    const { id } = await apiOf(http).createSale({ body: { title: 'Gala' } })
     await addLots(http, id, 1)
 
     let page = await browser.newPage()

@@ -147,7 +147,7 @@ describe.runIf(here)('a tap', () => {
   })
 
   test('TAP3 on the hammer sells nothing to a bidder who has just taken the lead', async () => {
-    const sale = await operator.createSale({ title: 'Autumn', mode: 'live' })
+    const sale = await apiOf(operator).createSale({ body: { title: 'Autumn', mode: 'live' } })
     await operator.send('POST', `/sales/${sale.id}/lots`, { lot: '1', title: 'A clock', openingBid: 1_000 })
     const id = `${sale.id}:1` as AuctionId
     const ada = await register('Ada')
@@ -183,7 +183,7 @@ describe.runIf(here)('a tap', () => {
     const invitation = page.getByText('You can bid again.')
     expect(await invitation.count()).toBe(0)
 
-    await operator.extend(id, { byMs: 30_000 })
+    await apiOf(operator).extendAuction({ id, body: { byMs: 30_000 } })
     await invitation.waitFor()
     await operator.manage(id, 'close')
     await invitation.waitFor({ state: 'detached' })
@@ -243,7 +243,7 @@ describe.runIf(here)('closing night', () => {
     await keepScreenshot(page, 'night-list')
 
     const finger = await aimAt(page, '.my-bids .notice-action', {})
-    await operator.extend(lots[0] as AuctionId, { byMs: 50_000 })
+    await apiOf(operator).extendAuction({ id: lots[0] as AuctionId, body: { byMs: 50_000 } })
     await expect.poll(readOrder).toBe('23145678')
     for (const bid of (await finger.tap()).bids) expect(bid).toEqual(finger.seen)
 
@@ -282,9 +282,11 @@ describe.runIf(here)('closing night', () => {
       url: `/pictures/demo/clock-${(at % 4) + 1}.svg`,
     }))
     const { ada, id, lots, page } = await openSale(1, { images })
-    await operator.configureHouse({
-      publicContact: 'Redbarn <Yard>\n555 0100',
-      contactEmail: 'books@example.org',
+    await apiOf(operator).configureHouse({
+      body: {
+        publicContact: 'Redbarn <Yard>\n555 0100',
+        contactEmail: 'books@example.org',
+      },
     })
     await ada.http.placeBid({ auctionId: lots[0] as AuctionId, amount: 250_000, kind: 'max' })
     await page.goto(`${house.url}/#/auction/${lots[0]}`)
@@ -355,19 +357,27 @@ describe.runIf(here)('a page that lacks code', () => {
 describe.runIf(here)('a cashier', () => {
   test('TAP8 TAP9 TAP10 repays the person under the finger, and loses the open bill with the job', async () => {
     const api = apiOf(operator)
-    const { id } = await operator.createSale({
-      title: 'Called off',
-      deposit: { least: 50_000, multiple: 10 },
+    const { id } = await apiOf(operator).createSale({
+      body: {
+        title: 'Called off',
+        deposit: { least: 50_000, multiple: 10 },
+      },
     })
-    const lot = await operator.createLot(id, {
-      lot: '1',
-      title: 'Clock',
-      openingBid: 100,
-      durationMs: hourMs,
+    const lot = await apiOf(operator).createLot({
+      id,
+      body: {
+        lot: '1',
+        title: 'Clock',
+        openingBid: 100,
+        durationMs: hourMs,
+      },
     })
     async function addDepositor(name: string): Promise<SubjectId> {
       const { id: bidderId } = await operator.send<{ id: SubjectId }>('POST', '/people', { name, saleId: id })
-      await operator.recordDeposit(id, { bidderId, kind: 'received', amount: 50_000, reference: bidderId })
+      await apiOf(operator).recordDeposit({
+        id,
+        body: { bidderId, kind: 'received', amount: 50_000, reference: bidderId },
+      })
       return bidderId
     }
     const ada = await addDepositor('Ada Ash')

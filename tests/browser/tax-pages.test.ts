@@ -1,7 +1,6 @@
 /** Staff sell a margin-scheme chair, a zero-rated book and a painting with a royalty in Chromium, and read the quarter's tax. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { apiOf } from '../../clients/core/api/index.ts'
-import { issueInvoices } from '../../clients/core/billing/invoices.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
@@ -37,10 +36,12 @@ beforeAll(async () => {
     body: { name: 'Cleo', commission: { bands: [{ from: 0, basisPoints: 1_500 }] } },
   })
   id = (
-    await http.createSale({
-      title: 'Weekly',
-      currency: 'GBP',
-      charges: { premium: [{ from: 0, basisPoints: 2_000 }] },
+    await apiOf(http).createSale({
+      body: {
+        title: 'Weekly',
+        currency: 'GBP',
+        charges: { premium: [{ from: 0, basisPoints: 2_000 }] },
+      },
     })
   ).id
 })
@@ -96,14 +97,14 @@ test.runIf(here)('one invoice has three classes, and the bidder saw the royalty 
     private: { consignor: 'Cleo' },
   }
   for (const [at, title] of ['Chair', 'Atlas', 'Painting'].entries())
-    await http.createLot(id, { ...terms, lot: String(at + 1), title })
+    await apiOf(http).createLot({ id, body: { ...terms, lot: String(at + 1), title } })
   await page.goto(`${house.url}/#/edit/${lotIdOf(id, '3')}`)
   await page.getByLabel('Charge class').selectOption('Art')
   await findButton(page, 'Save').click()
   await page.waitForURL(/auction/)
 
   const token = await tokenFor(house, 'ann', 'bidder')
-  await http.admitBidder(id, { bidderId: 'ann', status: 'approved' } as never)
+  await apiOf(http).admitBidder({ id, body: { bidderId: 'ann', status: 'approved' } as never })
   const bidder = await signIn(token)
   await bidder.goto(`${house.url}/#/auction/${lotIdOf(id, '3')}`)
   await waitForText(bidder, 'You would pay at most £1,280')
@@ -116,7 +117,7 @@ test.runIf(here)('one invoice has three classes, and the bidder saw the royalty 
   await page.getByLabel('Charge class').selectOption('Book')
   await submitDialog(page, { Reason: 'It is a book' }, 'Save correction')
 
-  const [invoice] = (await issueInvoices(http, id)).invoices
+  const [invoice] = (await apiOf(http).issueInvoices({ id })).invoices
   await bidder.goto(`${house.url}/#/invoice/${invoice?.id}`)
   for (const text of ['£240.00 premium · Margin scheme: second-hand goods', '£40.00 Royalty', '£3,760.00'])
     await waitForText(bidder, text)

@@ -2,6 +2,7 @@
 import { symlinkSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { hasChromium, openChromium } from '../support/browser.ts'
@@ -63,14 +64,18 @@ test.runIf(hasChromium())(
     await findButton(seller, 'Review changes').click()
     await findButton(seller, 'Import').click()
     await findButton(seller, 'Edit 1').waitFor()
-    expect((await http.catalogue(id)).lots).toMatchObject([{ title: 'Clock', private: { donor: 'Pat' } }])
+    expect((await apiOf(http).listCatalogue({ id })).lots).toMatchObject([
+      { title: 'Clock', private: { donor: 'Pat' } },
+    ])
 
     const guest = await open('account')
     await guest.getByLabel('Your name').fill('Li')
     await guest.getByLabel('E-mail').fill('li@example.com')
     await findButton(guest, 'Register').click()
     await waitForText(guest, 'Welcome, Li.')
-    expect((await http.people()).people).toContainEqual(expect.objectContaining({ email: 'li@example.com' }))
+    expect((await apiOf(http).listPeople()).people).toContainEqual(
+      expect.objectContaining({ email: 'li@example.com' }),
+    )
 
     const operator = await open(`sign-in/${house.operatorToken()}`)
     await findLink(operator, 'Office').click()
@@ -78,7 +83,7 @@ test.runIf(hasChromium())(
     await findButton(operator, 'Switch the new features on').click()
     await findButton(operator, 'Switch on').click()
     await operator.getByText('Finish the upgrade').waitFor({ state: 'hidden' })
-    expect((await http.house()).featuresOff).toEqual([])
+    expect((await apiOf(http).showHouse()).featuresOff).toEqual([])
     expect(pageErrors).toEqual([])
   },
 )

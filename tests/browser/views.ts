@@ -8,6 +8,7 @@
 
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { HouseHttp } from '../../clients/core/index.ts'
 import type { SaleId, SubjectId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
@@ -66,7 +67,7 @@ export function sampleLot(number: number) {
 export async function addLots(http: HouseHttp, saleId: SaleId, count: number): Promise<void> {
   let added = 0
   const add = async (): Promise<void> => {
-    while (added < count) await http.createLot(saleId, sampleLot(++added))
+    while (added < count) await apiOf(http).createLot({ id: saleId, body: sampleLot(++added) })
   }
   await Promise.all(Array.from({ length: 32 }, add))
 }
@@ -94,7 +95,7 @@ async function formatViews(seller: HouseHttp): Promise<readonly View[]> {
 
 /** The office's editing views. Lot 1 of the published sale has bids. */
 async function catalogueViews(seller: HouseHttp, published: SaleId): Promise<readonly View[]> {
-  const { id } = await seller.createSale({ title: 'Autumn sale', draft: true })
+  const { id } = await apiOf(seller).createSale({ body: { title: 'Autumn sale', draft: true } })
   await addLots(seller, id, 2)
   const draft = `manage/${id}/catalogue`
   const live = `manage/${published}/catalogue`
@@ -126,10 +127,12 @@ async function catalogueViews(seller: HouseHttp, published: SaleId): Promise<rea
 
 /** A live sale three weeks ahead. */
 async function createLiveSale(seller: HouseHttp): Promise<SaleId> {
-  const { id } = await seller.createSale({
-    title: 'Winter sale',
-    mode: 'live',
-    opensAt: Date.now() + 500 * hourMs,
+  const { id } = await apiOf(seller).createSale({
+    body: {
+      title: 'Winter sale',
+      mode: 'live',
+      opensAt: Date.now() + 500 * hourMs,
+    },
   })
   const { durationMs: _, ...lot } = sampleLot(1)
   await seller.send('POST', `/sales/${id}/lots`, lot)
@@ -159,14 +162,16 @@ export async function furnish(house: House): Promise<Views> {
   await ann.registerBuyer({ name: 'Ann', interests: ['clock'] })
   const premium = [{ from: 0, basisPoints: 2_000 }]
   const charges = { premium, taxBasisPoints: 1_800, taxOn: 'premium' as const, feePerLot: 0 }
-  const { id } = await abe.createSale({ title: 'Spring sale', place: 'Lima', needsApproval: true, charges })
+  const { id } = await apiOf(abe).createSale({
+    body: { title: 'Spring sale', place: 'Lima', needsApproval: true, charges },
+  })
   await addLots(abe, id, 4)
   for (const [name, status] of [
     ['ann', 'approved'],
     ['bob', 'approved'],
     ['cy', 'waiting'],
   ] as const)
-    await abe.admitBidder(id, { bidderId: name as SubjectId, status })
+    await apiOf(abe).admitBidder({ id, body: { bidderId: name as SubjectId, status } })
   const first = lotIdOf(id, '1')
   const second = lotIdOf(id, '2')
   for (const [at, bidder] of [bob, ann, bob, ann].entries())
@@ -175,8 +180,8 @@ export async function furnish(house: House): Promise<Views> {
   await abe.manage(second, 'close')
   await until('there is an order', async () => (await ann.saleOrders()).orders.length > 0)
   const order = encodeURIComponent((await ann.saleOrders()).orders[0]?.id ?? '')
-  await operator.runMarket('/markets', { id: 'nyx', feesTo: 'house' })
-  await operator.runMarket('/books', { id: 'nyx:gold', base: 'GOLD', quote: 'USD', tick: 5 })
+  await apiOf(operator).createMarket({ body: { id: 'nyx', feesTo: 'house' } })
+  await apiOf(operator).createBook({ body: { id: 'nyx:gold', base: 'GOLD', quote: 'USD', tick: 5 } })
   const ofBuyer: readonly View[] = [
     ['home', '', 'Order books', 'Libros de órdenes'],
     ['list', 'lots', '4 bids', '4 pujas'],

@@ -1,6 +1,7 @@
 /** Guests confirm their second way in, and a manager invites by text and corrects a wrong number, in Chromium. */
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { hasChromium, openChromium } from '../support/browser.ts'
 import { type MailServer, startMailServer } from '../support/mail-server.ts'
@@ -63,7 +64,7 @@ describe.runIf(hasChromium())('the ways into an account', () => {
     browser = await openChromium()
 
     const http = houseHttp(house.url, house.operatorToken())
-    const sale = await http.createSale({ title: 'Gala', mode: 'silent' })
+    const sale = await apiOf(http).createSale({ body: { title: 'Gala', mode: 'silent' } })
     await addLots(http, sale.id, 1)
     saleId = sale.id
 

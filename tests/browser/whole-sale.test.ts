@@ -1,6 +1,6 @@
 /** Staff correct a whole sale's times and rates in Chromium. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { issueInvoices } from '../../clients/core/billing/invoices.ts'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { InvoicesBody } from '../../protocol/office/billing/invoices.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
@@ -42,10 +42,12 @@ afterAll(async () => {
 async function openGala() {
   const closesAt = Date.now() + 3_600_000
   const charges = { premium: [{ from: 0, basisPoints: 2_500 }] }
-  const { id } = await http.createSale({ title: 'Gala', mode: 'silent', timeZone: 'UTC', closesAt, charges })
+  const { id } = await apiOf(http).createSale({
+    body: { title: 'Gala', mode: 'silent', timeZone: 'UTC', closesAt, charges },
+  })
   for (const lot of ['1', '2']) {
     const guest = houseHttp(house.url, await tokenFor(house, `guest${lot}`, 'bidder'))
-    await http.createLot(id, { lot, title: `Hamper ${lot}`, openingBid: 10_000 })
+    await apiOf(http).createLot({ id, body: { lot, title: `Hamper ${lot}`, openingBid: 10_000 } })
     await guest.enterSale(id)
     await guest.placeBid({ auctionId: lotIdOf(id, lot), amount: 10_000 })
   }
@@ -68,7 +70,7 @@ test.runIf(here)(
     const { closesAt, id, page } = await openGala()
     const phone = await browser.newPage({ viewport: screens.phone })
     await phone.goto(`${house.url}/#/sale/${id}`)
-    await http.extend(lotIdOf(id, '1'), { byMs: 60_000 })
+    await apiOf(http).extendAuction({ id: lotIdOf(id, '1'), body: { byMs: 60_000 } })
     await findButton(page, 'Extend everything').click()
     await submitDialog(page, { 'Minutes to add': '20' }, 'Extend the lots')
     expect((await http.lots(id)).lots.map((lot) => (lot.closesAt - closesAt) / 60_000)).toEqual([21, 20])
@@ -187,7 +189,7 @@ test.runIf(here)('a premium is lowered when half the invoices are paid', async (
   const { id, page } = await openGala()
   await http.send('POST', `/sales/${id}/close`)
   await waitForText(page, 'Take the payments')
-  const [paid] = (await issueInvoices(http, id)).invoices
+  const [paid] = (await apiOf(http).issueInvoices({ id })).invoices
   await http.send('POST', `/invoices/${paid?.id}/payments`, { amount: 12_500, method: 'cash' })
   await findButton(page, 'Edit details').click()
   await page.getByLabel('Buyer’s premium (%)').fill('20')

@@ -1,5 +1,6 @@
 /** A guest on a phone is asked how to reach her, wins, and finds Pay wherever she learns of it. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
@@ -34,13 +35,18 @@ describe.runIf(hasChromium())('from the first bid to the card page', () => {
     house = await startHouse({ dataDir, env })
     browser = await openChromium()
     http = houseHttp(house.url, house.operatorToken())
-    saleId = (await http.createSale({ title: 'Spring Gala', mode: 'silent', currency: 'USD' })).id
+    saleId = (
+      await apiOf(http).createSale({ body: { title: 'Spring Gala', mode: 'silent', currency: 'USD' } })
+    ).id
     for (const lot of ['1', '2'])
-      await http.createLot(saleId, {
-        lot,
-        title: 'A weekend by the lake',
-        openingBid: 15_000,
-        durationMs: 3_600_000,
+      await apiOf(http).createLot({
+        id: saleId,
+        body: {
+          lot,
+          title: 'A weekend by the lake',
+          openingBid: 15_000,
+          durationMs: 3_600_000,
+        },
       })
 
     const { token = '' } = await http.registerBuyer({ name: 'Ann Weller', phone: '+1 312 555 0142' })

@@ -4,6 +4,8 @@
  * Invariant: it passes only if no lot left twice, every lot that may leave did, and the provider's money equals the books'.
  * Source: docs/internals/spec.md AFTER15.
  */
+
+import { apiOf } from '../../clients/core/api/index.ts'
 import { Random } from '../../lib/runtime/random.ts'
 import { orderServiceNames } from '../support/order-services.ts'
 import { until } from '../support/processes.ts'
@@ -29,8 +31,11 @@ interface Run {
 async function tendAndAudit({ acts, desk, market, ordersUrl }: Run): Promise<string[]> {
   const { operator, sales } = market
   // The order may have gone on by itself meanwhile.
-  for (const { id, reason } of (await operator.parkedOrders(1_000)).parked)
-    if (reason !== undefined) await operator.retryOrder(id).catch(() => undefined)
+  for (const { id, reason } of (await apiOf(operator).listParkedOrders({ query: { limit: 1_000 } })).parked)
+    if (reason !== undefined)
+      await apiOf(operator)
+        .retryOrder({ id })
+        .catch(() => undefined)
 
   const orders = await auditedOrders(ordersUrl)
   const plain = orders.filter(({ auctionId }) => !desk.lots.has(auctionId))

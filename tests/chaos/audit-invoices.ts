@@ -3,7 +3,9 @@
  *
  * It reads invoices through the API and orders from their database, and shares no code with the services.
  */
-import { issueInvoices, listAllInvoices, listAuctionPurchases } from '../../clients/core/billing/index.ts'
+
+import { apiOf } from '../../clients/core/api/index.ts'
+import { listAllInvoices } from '../../clients/core/billing/invoices.ts'
 import type { HouseHttp } from '../../clients/core/index.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { lotOfId } from '../../protocol/sales/lots.ts'
@@ -31,8 +33,13 @@ export async function readBooks(operator: HouseHttp, auctionIds: readonly string
     for (let auctionId = left.pop(); auctionId !== undefined; auctionId = left.pop()) {
       // Every sale in these tests has one lot.
       const book = lotOfId(auctionId as AuctionId)?.saleId ?? { auctionId }
-      await issueInvoices(operator, book, { send: false })
-      const { purchases } = await listAuctionPurchases(operator, auctionId, { include: 'void' })
+      const body = { send: false }
+      if (typeof book === 'string') await apiOf(operator).issueInvoices({ id: book, body })
+      else await apiOf(operator).issueAuctionInvoices({ id: auctionId, body })
+      const { purchases } = await apiOf(operator).listAuctionPurchases({
+        id: auctionId,
+        query: { include: 'void' },
+      })
       books.push({ auctionId, purchases, invoices: await listAllInvoices(operator, book) })
     }
   }

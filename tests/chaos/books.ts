@@ -9,6 +9,7 @@
  *
  * Source: docs/internals/spec.md ORDER1, ORDER2, TRADER1 to TRADER4.
  */
+import { apiOf } from '../../clients/core/api/index.ts'
 import { ClientError, ProblemError } from '../../clients/core/index.ts'
 import { bookDepths } from '../../protocol/exchange/exchange.ts'
 import { until } from '../support/processes.ts'
@@ -24,22 +25,24 @@ const cutsPerRun = 40
 const runsDefault = 5
 
 async function openMarket({ load }: Scene): Promise<void> {
-  const act = (path: string, body: object): Promise<void> => load.operator.runMarket(path, body)
-  await act('/markets', { id: marketId, feesTo: 'house' })
-  await act('/books', { id: bookId, base: 'GOLD', quote: 'USD', takerPpm: 500 })
+  const api = apiOf(load.operator)
+  await api.createMarket({ body: { id: marketId, feesTo: 'house' } })
+  await api.createBook({ body: { id: bookId, base: 'GOLD', quote: 'USD', takerPpm: 500 } })
   for (const { id: subject } of load.bidders) {
-    await act('/accounts', { marketId, subject })
+    await api.configureAccount({ body: { marketId, subject } })
     for (const asset of ['GOLD', 'USD'])
-      await act('/transfers', {
-        id: `${subject}-${asset}`,
-        marketId,
-        subject,
-        asset,
-        amount: 1e12,
-        direction: 'deposit',
+      await api.moveFunds({
+        body: {
+          id: `${subject}-${asset}`,
+          marketId,
+          subject,
+          asset,
+          amount: 1e12,
+          direction: 'deposit',
+        },
       })
   }
-  await act(`/books/${bookId}/phase`, { phase: 'continuous' })
+  await api.changePhase({ id: bookId, body: { phase: 'continuous' } })
 }
 
 /** Retries with the same order numbers while no server is reachable, because all of them may be down. */

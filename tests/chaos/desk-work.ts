@@ -1,6 +1,6 @@
 /** Lots on which staff work while their orders run, and the audit of those lots. It shares no code with the services. */
 import { apiOf } from '../../clients/core/api/index.ts'
-import { issueInvoices, listAllInvoices, listAuctionPurchases } from '../../clients/core/billing/index.ts'
+import { listAllInvoices } from '../../clients/core/billing/invoices.ts'
 import type { HouseHttp } from '../../clients/core/index.ts'
 import type { SaleId, SubjectId } from '../../protocol/ids.ts'
 import type { InvoiceBody } from '../../protocol/office/billing/invoices.ts'
@@ -59,18 +59,21 @@ export class DeskWork {
     const step = work === 'refunded' && wanted === 'taking' ? 'preparing' : wanted
 
     const { id: buyerId, token } = await register(operator)
-    const { id: saleId } = await operator.createSale({ title: 'Maps' })
-    const { id } = await operator.createLot(saleId, {
-      lot: '1',
-      title: 'A map',
-      openingBid: price,
-      durationMs: 36_000_000,
+    const { id: saleId } = await apiOf(operator).createSale({ body: { title: 'Maps' } })
+    const { id } = await apiOf(operator).createLot({
+      id: saleId,
+      body: {
+        lot: '1',
+        title: 'A map',
+        openingBid: price,
+        durationMs: 36_000_000,
+      },
     })
     const lot: DeskLot = { id, saleId, buyerId, work, step, isReached: false, isDone: false }
     this.lots.set(id, lot)
     await connect(token).enterSale(saleId)
     await connect(token).placeBid({ auctionId: id, amount: price })
-    await operator.direct(id, 'close', {})
+    await apiOf(operator).closeAuction({ id })
 
     await until(`the order of ${id} is ${step}`, () => lot.isReached, patienceMs)
     await doWork(operator, lot)
@@ -100,14 +103,14 @@ const register = (operator: HouseHttp) =>
   operator.registerBuyer({ name: 'Ada', interests: [], postalAddress: '1 Main St' })
 
 async function readInvoices(operator: HouseHttp, { saleId }: DeskLot): Promise<readonly InvoiceBody[]> {
-  await issueInvoices(operator, saleId, { send: false })
+  await apiOf(operator).issueInvoices({ id: saleId, body: { send: false } })
   return await listAllInvoices(operator, saleId)
 }
 
 async function doWork(operator: HouseHttp, lot: DeskLot): Promise<void> {
   const api = apiOf(operator)
   const { work } = lot
-  const purchaseId = (await listAuctionPurchases(operator, lot.id)).purchases[0]?.id as string
+  const purchaseId = (await apiOf(operator).listAuctionPurchases({ id: lot.id })).purchases[0]?.id as string
   const correct = (change: number) =>
     api.correctPurchase({ id: purchaseId, body: { reason, price: price + change } })
   const issue = async () => (await readInvoices(operator, lot)).at(-1)?.id as string

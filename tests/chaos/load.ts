@@ -6,6 +6,7 @@
  */
 import { randomUUID } from 'node:crypto'
 import { WebSocket } from 'ws'
+import { apiOf } from '../../clients/core/api/index.ts'
 import {
   ClientError,
   type Clock,
@@ -209,7 +210,7 @@ export class Load {
       webhookKeyFile === undefined ? undefined : await WebhookReceiver.open(webhookKeyFile, listenForWebhooks)
     const load = new Load(options, webhooks)
     // With the default recovery time, no auction would close while the faults of a drill follow each other.
-    await load.operator.configureHouse({ recoveryMs: 5_000 })
+    await apiOf(load.operator).configureHouse({ body: { recoveryMs: 5_000 } })
     for (let at = 0; at < bidders; at++) {
       const { id, token } = await load.operator.registerBuyer({
         name: `Bidder ${at}`,

@@ -3,6 +3,7 @@
  *
  * Invariant: `sales` has exactly the sales that the house acknowledged.
  */
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { HouseHttp } from '../../clients/core/index.ts'
 import { houseHttp } from '../support/bidder.ts'
 import type { House } from '../support/processes.ts'
@@ -49,7 +50,8 @@ export class Market {
         const owed = 1_000 + number
         const terms = { title: 'A clock', openingBid: 100, buyNow: owed, durationMs: 36_000_000 }
         const { id: auctionId } = await this.operator.createAuction(terms)
-        await this.#buyers[number % buyers]?.direct(auctionId, 'buy-now', {})
+        const buyer = this.#buyers[number % buyers]
+        if (buyer !== undefined) await apiOf(buyer).buyNow({ id: auctionId })
         this.sales.push({ auctionId, owed })
       }
     }

@@ -5,6 +5,7 @@
  * load on the machine affects both equally. Source: docs/internals/spec.md AFTER14, AFTER17.
  */
 import { chmodSync } from 'node:fs'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { HouseHttp } from '../../clients/core/index.ts'
 import { Random } from '../../lib/runtime/random.ts'
 import { houseHttp } from '../support/bidder.ts'
@@ -48,7 +49,7 @@ async function withShop<Result>(
 
 export async function sellLot({ buyer, seller }: Shop): Promise<void> {
   const { id } = await seller.createAuction(terms)
-  await buyer.direct(id, 'buy-now', {})
+  await apiOf(buyer).buyNow({ id })
 }
 
 async function timeFirstOrder({ buyer, buyerToken: token, seller, url }: Shop): Promise<number> {
@@ -61,7 +62,7 @@ async function timeFirstOrder({ buyer, buyerToken: token, seller, url }: Shop): 
     await page.goto(`${url}/#/auction/${id}`)
     await page.getByRole('button', { name: /Buy now/ }).waitFor()
     const soldMs = performance.now()
-    await buyer.direct(id, 'buy-now', {})
+    await apiOf(buyer).buyNow({ id })
     await page.getByText('Paid, packed and delivered.').waitFor()
     return Math.round(performance.now() - soldMs)
   } finally {
@@ -104,7 +105,7 @@ async function compare(shops: readonly Shop[], forMs: number, { seed, signal }: 
       await timed(() => shop.buyer.saleOrders({ limit: 1 }))
       if (!isSale) continue
       const { id } = await timed(() => shop.seller.createAuction(terms))
-      await timed(() => shop.buyer.direct(id, 'buy-now', {}))
+      await timed(() => apiOf(shop.buyer).buyNow({ id }))
     }
   }
   const p99s = sides.map(({ ms }) =>

@@ -4,8 +4,7 @@
  */
 
 import { chunk } from 'es-toolkit'
-import { listAuctionPurchases, markOrder, voidPurchase } from '../../clients/core/billing/index.ts'
-import { listPaymentProblems, resolvePaymentProblem } from '../../clients/core/billing/payment-problems.ts'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { HouseHttp } from '../../clients/core/index.ts'
 import type { AuctionId, SubjectId } from '../../protocol/ids.ts'
 import { laterWorkKinds } from '../../protocol/sales/later-work.ts'
@@ -73,33 +72,36 @@ export class Resales {
   }
 
   async #close(id: AuctionId): Promise<void> {
-    await this.#operator.direct(id, 'close', {})
+    await apiOf(this.#operator).closeAuction({ id })
   }
 
   async #void(delayMs: number): Promise<void> {
     const id = await this.#open(1, this.#ada)
     await this.#close(id)
     await pause(delayMs)
-    const [purchase] = (await listAuctionPurchases(this.#operator, id)).purchases
-    await voidPurchase(this.#operator, purchase?.id as string, 'a mistake')
+    const [purchase] = (await apiOf(this.#operator).listAuctionPurchases({ id })).purchases
+    await apiOf(this.#operator).voidPurchase({ id: purchase?.id as string, body: { reason: 'a mistake' } })
     this.counts.voided++
   }
 
   async #reopen(delayMs: number): Promise<void> {
     // Only a lot of a sale can be reopened.
-    const { id: saleId } = await this.#operator.createSale({ title: 'Maps' })
-    const { id } = await this.#operator.createLot(saleId, {
-      lot: '1',
-      title: 'A map',
-      openingBid: 100,
-      durationMs: 36_000_000,
+    const { id: saleId } = await apiOf(this.#operator).createSale({ body: { title: 'Maps' } })
+    const { id } = await apiOf(this.#operator).createLot({
+      id: saleId,
+      body: {
+        lot: '1',
+        title: 'A map',
+        openingBid: 100,
+        durationMs: 36_000_000,
+      },
     })
     this.#lots.set(id, 2)
     for (const bidder of [this.#ada, this.#bob]) await bidder.enterSale(saleId)
     await this.#ada.placeBid({ auctionId: id, amount: 1_000 })
     await this.#close(id)
     await pause(delayMs)
-    await this.#operator.direct(id, 'reopen', { override: laterWorkKinds })
+    await apiOf(this.#operator).reopenLot({ id, body: { override: laterWorkKinds } })
     await this.#bob.placeBid({ auctionId: id, amount: 5_000 })
     await this.#close(id)
     this.counts.reopened++
@@ -112,22 +114,26 @@ export class Resales {
 
   /** Cancels every order that a carrier's refusal has parked. A mark that fails is tried again by the next call. */
   async cancelRefusedDeliveries(): Promise<void> {
-    const { parked } = await this.#operator.parkedOrders(1_000)
+    const { parked } = await apiOf(this.#operator).listParkedOrders({ query: { limit: 1_000 } })
     const refused = parked.filter(({ reason }) => reason?.startsWith('the carrier did not deliver'))
     for (const some of chunk(refused, 20))
-      await Promise.allSettled(some.map(({ id }) => markOrder(this.#operator, id, { status: 'failed' })))
+      await Promise.allSettled(
+        some.map(({ id }) => apiOf(this.#operator).markOrder({ id, body: { status: 'failed' } })),
+      )
   }
 
   /** Accepts the open offers, and retries the parked orders of these lots. Resolves with whether any was parked. */
   async #tend(): Promise<boolean> {
     await this.cancelRefusedDeliveries()
-    for (const { id, status } of (await this.#ada.offers(1_000)).offers)
-      if (status === 'open') await this.#ada.answerOffer(id, true)
-    const { parked } = await this.#operator.parkedOrders(1_000)
+    for (const { id, status } of (await apiOf(this.#ada).listOffers({ query: { limit: 1_000 } })).offers)
+      if (status === 'open') await apiOf(this.#ada).answerOffer({ id, body: { accept: true } })
+    const { parked } = await apiOf(this.#operator).listParkedOrders({ query: { limit: 1_000 } })
     for (const { id, reason } of parked)
       if (reason !== undefined && this.#lots.has((await this.#operator.saleOrder(id)).auctionId))
         // The order may have gone on by itself meanwhile.
-        await this.#operator.retryOrder(id).catch(() => undefined)
+        await apiOf(this.#operator)
+          .retryOrder({ id })
+          .catch(() => undefined)
     return parked.length > 0
   }
 
@@ -172,7 +178,7 @@ export class Resales {
           const { orders } = await this.#operator.saleOrders({ auction })
           await pause(250)
           const second = orders.find(({ state }) => state !== 'delivered')
-          const { parked } = await this.#operator.parkedOrders(1_000)
+          const { parked } = await apiOf(this.#operator).listParkedOrders({ query: { limit: 1_000 } })
           return parked.some(({ id, reason }) => id === second?.id && reason !== undefined)
         },
         patienceMs,
@@ -187,10 +193,10 @@ export class Resales {
   }
 
   async #applyPayment(auctionId: string): Promise<boolean> {
-    const { problems } = await listPaymentProblems(this.#operator)
+    const { problems } = await apiOf(this.#operator).listPaymentProblems()
     const problem = problems.find(({ actions, bookId }) => bookId === auctionId && actions.includes('apply'))
     if (problem === undefined) await pause(250)
-    else await resolvePaymentProblem(this.#operator, problem.id, { action: 'apply' })
+    else await apiOf(this.#operator).resolvePaymentProblem({ id: problem.id, body: { action: 'apply' } })
     return problem !== undefined
   }
 

@@ -6,6 +6,8 @@
  *
  * Source: docs/internals/spec.md SALE1 to SALE5, PADDLE1 to PADDLE4.
  */
+
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { SaleId, SubjectId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
 import type { StreamEventBody } from '../../protocol/socket/server-frames.ts'
@@ -44,13 +46,15 @@ const numberOf = (at: number): string => (at % 10 === 9 ? `${at}A` : String(at +
 export async function holdSale({ load, random }: Scene, plan: SaleTimes): Promise<void> {
   const { everyMs, firstClosesMs, lots, softClose } = plan
   const { operator } = load
-  const { id } = await operator.createSale({ title: 'Clocks and instruments', needsApproval: true })
+  const { id } = await apiOf(operator).createSale({
+    body: { title: 'Clocks and instruments', needsApproval: true },
+  })
   const limits = new Map<string, number>()
   for (const { http, id: name } of load.bidders) {
     const bidderId = name as SubjectId
     const limit = Math.ceil((lots / load.bidders.length) * worth * (0.3 + 1.4 * random.unit()))
     await http.enterSale(id)
-    await operator.admitBidder(id, { bidderId, status: 'approved', limit })
+    await apiOf(operator).admitBidder({ id, body: { bidderId, status: 'approved', limit } })
     limits.set(bidderId, limit)
   }
   const followed: string[] = []
@@ -69,13 +73,16 @@ export async function holdSale({ load, random }: Scene, plan: SaleTimes): Promis
     ;[places[at], places[other]] = [places[other] as number, places[at] as number]
   }
   const makeLot = async (at: number): Promise<LoadAuction> => {
-    const view = await operator.createLot(id, {
-      lot: numberOf(at),
-      title: `Clock ${numberOf(at)}`,
-      tags: ['drill'],
-      openingBid: 100,
-      durationMs: firstClosesMs + at * everyMs,
-      softClose,
+    const view = await apiOf(operator).createLot({
+      id,
+      body: {
+        lot: numberOf(at),
+        title: `Clock ${numberOf(at)}`,
+        tags: ['drill'],
+        openingBid: 100,
+        durationMs: firstClosesMs + at * everyMs,
+        softClose,
+      },
     })
     return { id: view.id, firstClosesAt: view.closesAt, owner: view.owner }
   }
@@ -104,7 +111,7 @@ async function readSale(house: House, { catalogue, followed, id, limits }: Held)
   const ofSale = await eventsOf(house, `sale/${id}`)
   const all = [...ofSale]
   for (const lotId of catalogue) all.push(...(await eventsOf(house, `auction/${lotId}`)))
-  const { paddles } = await house.paddles(id, { limit: 1_000 })
+  const { paddles } = await apiOf(house).listPaddles({ id, query: { limit: 1_000 } })
   return {
     id,
     catalogue,

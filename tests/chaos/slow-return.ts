@@ -8,6 +8,7 @@
 import { randomUUID } from 'node:crypto'
 import { chunk, range } from 'es-toolkit'
 import { nodeTransport } from '../../clients/cli/index.ts'
+import { apiOf } from '../../clients/core/api/index.ts'
 import { socketUrl } from '../../clients/core/connection/dialer.ts'
 import { connectHttp, Session, type Transport } from '../../clients/core/index.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
@@ -89,7 +90,7 @@ export async function playSlowReturn(
     const lots = await Promise.all(range(lotCount).map(() => operator.createAuction(terms)))
     const room = new Room(guests, lots)
     await until('the room has loaded its lots', () => room.loading.size === 0, timeoutMs)
-    await operator.configureHouse({ recoveryMs })
+    await apiOf(operator).configureHouse({ body: { recoveryMs } })
 
     let returnMs = 0
     await bidThrough(async () => {
@@ -113,7 +114,7 @@ export async function playSlowReturn(
 
     await endStarving?.()
     await until('a lot closes in the end', () => room.hasClosed, timeoutMs)
-    await operator.configureHouse({ recoveryMs: recoveryMsDefault })
+    await apiOf(operator).configureHouse({ body: { recoveryMs: recoveryMsDefault } })
 
     if (room.waiting.size > 0)
       return [`${room.waiting.size} of ${guestCount} guests were not back before the close`]

@@ -6,6 +6,7 @@
  */
 import { randomUUID } from 'node:crypto'
 import { WebSocket } from 'ws'
+import { apiOf } from '../../clients/core/api/index.ts'
 import {
   type BookDepth,
   type HouseHttp,
@@ -110,7 +111,7 @@ export class OrderWatcher extends Watcher {
 
   async begin(http: HouseHttp, bookId: string): Promise<void> {
     const { book } = this
-    let page: OrdersBody = await http.orders(bookId, { limit: 20 })
+    let page: OrdersBody = await apiOf(http).listOrders({ id: bookId, query: { limit: 20 } })
     this.session.follow(
       `book/${bookId}`,
       (update) => {
@@ -120,7 +121,11 @@ export class OrderWatcher extends Watcher {
       },
       page.cursor,
     )
-    for (; page.next !== undefined; page = await http.orders(bookId, { limit: 20, after: page.next }))
+    for (
+      ;
+      page.next !== undefined;
+      page = await apiOf(http).listOrders({ id: bookId, query: { limit: 20, after: page.next } })
+    )
       book.add(page, false)
     if (!book.add(page, true)) this.missed++
   }

@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process'
 import { chmodSync, existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
 import { isTourSale, tourBidder } from '../../protocol/sales/demo.ts'
 import { houseHttp } from '../support/bidder.ts'
@@ -41,7 +42,7 @@ test('AFTER38 the demo and a real deployment do not meet, in either order', asyn
   }
 
   let stop = await start('--demo')
-  expect((await houseHttp(url, readToken()).house()).features).not.toEqual([])
+  expect((await apiOf(houseHttp(url, readToken())).showHouse()).features).not.toEqual([])
   await expect.poll(countSales, patience).toBeGreaterThan(0)
   expect(await visitor.signInMethods()).toMatchObject({ demo: true })
   expect((await stop('SIGKILL')).stdout).toContain('This is a demo. Its data is stored in ./demo-data')
@@ -50,7 +51,7 @@ test('AFTER38 the demo and a real deployment do not meet, in either order', asyn
   const realToken = readToken()
   expect(await countSales()).toBe(0)
   expect(await visitor.signInMethods()).not.toHaveProperty('demo')
-  await houseHttp(url, realToken).createSale({ title: 'Our first sale' })
+  await apiOf(houseHttp(url, realToken)).createSale({ body: { title: 'Our first sale' } })
   expect((await stop()).stderr).not.toContain('token_secret_lost')
 
   stop = await start('--demo')

@@ -1,7 +1,6 @@
 /** The demo on a real server: lots with pictures are sold, silver is traded, and Ctrl-C stops it. */
 import { afterAll, expect, test } from 'vitest'
-import { getProgress } from '../../clients/core/billing/index.ts'
-import { acceptConditions } from '../../clients/core/live-sales.ts'
+import { apiOf } from '../../clients/core/api/index.ts'
 import { detailsOf } from '../../protocol/auctions/lot-details.ts'
 import { isTourSale } from '../../protocol/sales/demo.ts'
 import { houseHttp } from '../support/bidder.ts'
@@ -38,7 +37,7 @@ test.runIf(isLongRun)('a demo holds a sale of each kind, lets a newcomer win, an
   const { token } = await houseHttp(house.url).registerBuyer({ name: 'Nina' })
   const nina = houseHttp(house.url, token)
   const silentId = (await findSales('silent'))[0]?.id as never
-  await acceptConditions(nina, silentId, 1)
+  await apiOf(nina).enterSale({ id: silentId, body: { conditionsVersion: 1 } })
   const auctionId = (await lotsOf('silent'))[0]?.id as never
   await until(
     'the newcomer has won',
@@ -65,7 +64,7 @@ test.runIf(isLongRun)('a demo holds a sale of each kind, lets a newcomer win, an
     }
     await until(`a sale of mode ${mode} sells a lot`, hasSold, 120_000)
   }
-  expect((await getProgress(http, silentId)).donations).toBeGreaterThan(0)
+  expect((await apiOf(http).showProgress({ id: silentId })).donations).toBeGreaterThan(0)
   const lots = await lotsOf('silent')
   expect((await http.sale(silentId)).closesAt).toBeLessThanOrEqual(lots[0]?.closesAt ?? 0)
   const [image] = detailsOf(lots[0]?.item).images ?? []

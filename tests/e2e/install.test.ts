@@ -52,8 +52,10 @@ test.runIf(hasRegistry()).each([
 const uses: Record<string, readonly [code: string, result: unknown]> = {
   './client': ['client.connect(url, { lazy: true }).session.opened().then(() => "open")', 'open'],
   './client/api': ['api.createApi(http).listAuctions()', { auctions: [] }],
-  './client/billing': ['billing.listAuctionPurchases(http, "a1").catch(({ name }) => name)', 'ProblemError'],
-  './client/live': ['live.readDesk(http, "a1").catch(({ name }) => name)', 'ProblemError'],
+  './client/billing': [
+    'billing.listInvoices(http, { auctionId: "a1" }).catch(({ name }) => name)',
+    'ProblemError',
+  ],
   './webhooks': [
     '(async () => webhooks.readWebhook("whsec_AAAA", "{}", {}))().catch(({ name }) => name)',
     'WebhookVerificationError',

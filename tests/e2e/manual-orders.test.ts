@@ -6,7 +6,8 @@ import type { AddressInfo } from 'node:net'
 import { json } from 'node:stream/consumers'
 import { extractText } from 'unpdf'
 import { expect, onTestFinished, test } from 'vitest'
-import { issueInvoices, listAllInvoices, markOrder } from '../../clients/core/billing/index.ts'
+import { apiOf } from '../../clients/core/api/index.ts'
+import { listAllInvoices } from '../../clients/core/billing/invoices.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
 import { hasPostgres } from '../../services/after-sale/testing/postgres.ts'
 import { houseHttp } from '../support/bidder.ts'
@@ -48,7 +49,7 @@ async function sell(house: House, buyerToken: string, sellerToken = house.operat
     buyNow: 500,
     durationMs: 600_000,
   })
-  await buyer.direct(auction, 'buy-now', {})
+  await apiOf(buyer).buyNow({ id: auction })
   const list = async () => (await buyer.saleOrders({ auction })).orders
   await expect.poll(list, patience).toHaveLength(1)
   return (await list())[0]?.id as string
@@ -83,7 +84,7 @@ test.skipIf(!hasPostgres)(
 
     const books = new Map<string, { auctionId: string }>()
     for (const id of [sent, lost]) books.set(id, { auctionId: (await operator.saleOrder(id)).auctionId })
-    for (const book of books.values()) await issueInvoices(operator, book)
+    for (const { auctionId } of books.values()) await apiOf(operator).issueAuctionInvoices({ id: auctionId })
 
     const waiting = await operator.saleOrder(sent)
     expect(waiting).toMatchObject({
@@ -105,8 +106,9 @@ test.skipIf(!hasPostgres)(
       '1 Main St, London',
     )
     // The second mark is a repeat.
-    for (const status of ['paid', 'packed'] as const) await markOrder(operator, sent, { status })
-    await markOrder(operator, sent, { status: 'delivered', trackingNumber: 'MX-1' })
+    for (const status of ['paid', 'packed'] as const)
+      await apiOf(operator).markOrder({ id: sent, body: { status } })
+    await apiOf(operator).markOrder({ id: sent, body: { status: 'delivered', trackingNumber: 'MX-1' } })
     await expect
       .poll(() => operator.saleOrder(sent), patience)
       .toMatchObject({
@@ -125,7 +127,7 @@ test.skipIf(!hasPostgres)(
     expect((await mark(unpaid, house.operatorToken(), { status: 'failed', step: 'packing' })).status).toBe(
       409,
     )
-    await markOrder(operator, unpaid, { status: 'failed', step: 'payment' })
+    await apiOf(operator).markOrder({ id: unpaid, body: { status: 'failed', step: 'payment' } })
     await expect.poll(async () => (await operator.saleOrder(unpaid)).state, patience).toBe('cancelled')
     for (const [id, money] of [
       [sent, { paid: 500, refunded: 0, balance: 0, payments: [{ provider: 'staff', method: 'cash' }] }],
@@ -134,7 +136,7 @@ test.skipIf(!hasPostgres)(
       await expect
         .poll(() => listAllInvoices(operator, books.get(id) as { auctionId: string }), patience)
         .toMatchObject([money])
-    expect(await operator.parkedOrders()).toEqual({ parked: [] })
+    expect(await apiOf(operator).listParkedOrders()).toEqual({ parked: [] })
 
     // The audit trail has each payment and refund once, and no amount for a repeat or another mark.
     const { events } = await operator.stream('house', { limit: 1_000 })
@@ -167,7 +169,7 @@ test.skipIf(!hasPostgres)(
     expect(text).not.toContain(lost)
 
     // A warehouse that is connected later gets the orders that were waiting for staff.
-    await markOrder(operator, later, { status: 'paid' })
+    await apiOf(operator).markOrder({ id: later, body: { status: 'paid' } })
     await house.stop()
     const requests: unknown[] = []
     const warehouse = createServer(async (request, response) => {

@@ -7,8 +7,8 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect } from 'vitest'
-import { chargeAllInvoices, checkSavedCard, openCardSetup } from '../../clients/core/billing/cards.ts'
-import { issueInvoices, listInvoices } from '../../clients/core/billing/invoices.ts'
+import { apiOf } from '../../clients/core/api/index.ts'
+import { listInvoices } from '../../clients/core/billing/invoices.ts'
 import {
   type Fetch,
   HouseHttp,
@@ -161,7 +161,10 @@ describe.runIf(canRun)('three members', () => {
   async function addLot(http: HouseHttp, lot: string, title: string, side: 192 | 512): Promise<string> {
     const { buffer, mimeType } = toPhotoFile(title, side)
     const { url } = await http.uploadPicture(new Uint8Array(buffer), mimeType)
-    await http.createLot(saleId, { lot, title, tags: [], openingBid: 1_000, item: { images: [{ url }] } })
+    await apiOf(http).createLot({
+      id: saleId,
+      body: { lot, title, tags: [], openingBid: 1_000, item: { images: [{ url }] } },
+    })
     return url
   }
 
@@ -189,7 +192,9 @@ describe.runIf(canRun)('three members', () => {
       })
       ends.push(() => house.stop('SIGKILL'))
       const operator = houseHttp(house.url, house.operatorToken())
-      saleId = (await operator.createSale({ title: 'Spring gala', closesAt: Date.now() + hourMs })).id
+      saleId = (
+        await apiOf(operator).createSale({ body: { title: 'Spring gala', closesAt: Date.now() + hourMs } })
+      ).id
       await addLot(operator, '1', 'Station clock', 192)
 
       for (const name of ['ada', 'ben'] as const) {
@@ -201,8 +206,8 @@ describe.runIf(canRun)('three members', () => {
         await houseHttp(house.url, tokens[name]).enterSale(saleId)
       }
       const own = houseHttp(house.url, tokens.ben)
-      stripe.submitPage((await openCardSetup(own, saleId)).url, testCards.works)
-      await checkSavedCard(own, saleId)
+      stripe.submitPage((await apiOf(own).openCardSetup({ id: saleId })).url, testCards.works)
+      await apiOf(own).checkSavedCard({ id: saleId })
       expect((await house.stop()).code).toBe(0)
     },
   )
@@ -269,8 +274,8 @@ describe.runIf(canRun)('three members', () => {
 
   step('6. both pay, and no card is charged twice', async () => {
     const survivors = [asOperator('second'), asOperator('third')] as const
-    await issueInvoices(survivors[0], saleId, {})
-    await Promise.all(survivors.map((http) => chargeAllInvoices(http, saleId)))
+    await apiOf(survivors[0]).issueInvoices({ id: saleId })
+    await Promise.all(survivors.map((http) => apiOf(http).chargeInvoices({ id: saleId })))
     await findLink(ben, 'View your invoice').click()
     await waitForText(ben.locator('.invoice-balance'), '$0.00')
 
@@ -284,7 +289,7 @@ describe.runIf(canRun)('three members', () => {
     await waitForText(ada, 'Your card payment has been recorded.')
     await journey.screenshot(ada, 'paid')
 
-    await chargeAllInvoices(survivors[1], saleId)
+    await apiOf(survivors[1]).chargeInvoices({ id: saleId })
     expect(stripe.charges.map(({ amount }) => amount)).toEqual([vaseDollars * 100, clockDollars * 100])
     expect((await listInvoices(survivors[1], saleId)).invoices).toMatchObject([
       { status: 'paid' },

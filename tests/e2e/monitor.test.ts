@@ -5,6 +5,7 @@
  */
 import { randomUUID } from 'node:crypto'
 import { afterEach, expect, test } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { Session } from '../../clients/core/index.ts'
 import type { AuctionView } from '../../protocol/auctions/auction-view.ts'
 import type { AuctionId, RequestId } from '../../protocol/ids.ts'
@@ -83,7 +84,9 @@ test.runIf(isLongRun)(
   'MONITOR3, OUTAGE6: a killed server: its bidders go on elsewhere, its auctions are extended, none is lost',
   async () => {
     const desk = await Desk.open(patient)
-    await desk.at(0).configureHouse({ outageExtensionMinMs: extensionMinMs, outageThresholdMs: 2_000 })
+    await apiOf(desk.at(0)).configureHouse({
+      body: { outageExtensionMinMs: extensionMinMs, outageThresholdMs: 2_000 },
+    })
     const near = await desk.create(0, 10, extensionMinMs)
     const far = await desk.create(0, 10, 600_000)
     const bidder = await desk.bidder(0)

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
 import { Webhook } from 'standardwebhooks'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import { hasPostgres, testPostgres } from '../../services/after-sale/testing/postgres.ts'
 import { read } from '../chaos/audit-orders.ts'
 import { Door } from '../chaos/door.ts'
@@ -89,18 +90,23 @@ test.runIf(hasPostgres)(
     await house.stations.payments.start()
 
     const underbidder = houseHttp(house.url, second.token)
-    const offer = await vi.waitUntil(async () => (await underbidder.offers()).offers[0], patience)
+    const offer = await vi.waitUntil(async () => (await apiOf(underbidder).listOffers()).offers[0], patience)
     const stranger = { token: third.token, body: { accept: false } }
     expect(await call(house.url, 'POST', `/after-sale/offers/${offer.id}/answer`, stranger)).toMatchObject({
       status: 404,
     })
-    expect(await underbidder.answerOffer(offer.id, true)).toMatchObject({ status: 'accepted' })
+    expect(await apiOf(underbidder).answerOffer({ id: offer.id, body: { accept: true } })).toMatchObject({
+      status: 'accepted',
+    })
     await vi.waitFor(async () => expect(await reportDelivered(offer.id)).toBe(200), patience)
     await vi.waitFor(async () => {
       expect(await underbidder.saleOrders({})).toMatchObject({
         orders: [{ state: 'delivered', trackingNumber: 'MX-1' }],
       })
-      expect(await operator.orderSaga(offer.id)).toMatchObject({ status: 'completed', steps: { length: 4 } })
+      expect(await apiOf(operator).showOrderSaga({ id: offer.id })).toMatchObject({
+        status: 'completed',
+        steps: { length: 4 },
+      })
       expect((await call(house.url, 'GET', '/auctions?status=open', {})).body).toMatchObject({
         auctions: [{ title: 'A vase' }],
       })

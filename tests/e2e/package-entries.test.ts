@@ -59,7 +59,7 @@ test('CLIENT71 a server that cannot start says why', async () => {
 test('CLIENT70 every entry point loads, and so do the paths that resolved before there were any', async () => {
   const program = `import { createRequire } from 'node:module'
     const require = createRequire(process.cwd() + '/')
-    for (const name of ['client/billing', 'client/live', 'webhooks']) require('martillo/' + name)
+    for (const name of ['client/billing', 'webhooks']) require('martillo/' + name)
     for (const path of ['dist/main.js', 'dist/main', 'package.json', 'dist/web/openapi.json']) require.resolve('martillo/' + path)
     const onNode = Object.keys(await import('martillo/client'))
     console.log(String(onNode) === String(Object.keys(await import('martillo/dist/client/index.js'))))`
@@ -69,7 +69,7 @@ test('CLIENT70 every entry point loads, and so do the paths that resolved before
 test('CLIENT70 every entry point works where `require` loads no ES module, as in Jest', async () => {
   const program = `import { createRequire } from 'node:module'
     const require = createRequire(process.cwd() + '/')
-    for (const name of ['client/api', 'client/billing', 'client/live', 'webhooks']) require('martillo/' + name)
+    for (const name of ['client/api', 'client/billing', 'webhooks']) require('martillo/' + name)
     const { stop, url } = await require('martillo/testing').startServer()
     const { session } = require('martillo/client').connect(url)
     await session.opened()

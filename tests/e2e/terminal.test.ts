@@ -3,6 +3,7 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { startVerb } from '../../clients/cli/testing/harness.ts'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { HouseHttp } from '../../clients/core/index.ts'
 import { tokenFor } from '../browser/views.ts'
 import { houseHttp } from '../support/bidder.ts'
@@ -128,7 +129,7 @@ test.runIf(here)('init configures a house, which a verb waits for; its link has 
   expect(await listing.ended).toMatchObject({ code: 0 })
   await started.shows(/Press Ctrl-C to stop/)
   const { token } = await houseHttp(url).redeemSignInCode(/sign-in\/(\S+)/.exec(started.screen())?.[1] ?? '')
-  expect(await houseHttp(url, token).house()).toHaveProperty('settings')
+  expect(await apiOf(houseHttp(url, token)).showHouse()).toHaveProperty('settings')
   started.type('\u0003')
   expect(await started.code).toBe(0)
 })
@@ -178,9 +179,9 @@ test('other rules give other outcomes', async () => {
 })
 
 test('a live sale is recorded, and rehearses to the same result', async () => {
-  const sale = await http.createSale({ title: 'Clocks' })
-  const { id } = await http.createLot(sale.id, { ...terms, lot: '1' })
-  const { id: defended } = await http.createLot(sale.id, { ...terms, lot: '2' })
+  const sale = await apiOf(http).createSale({ body: { title: 'Clocks' } })
+  const { id } = await apiOf(http).createLot({ id: sale.id, body: { ...terms, lot: '1' } })
+  const { id: defended } = await apiOf(http).createLot({ id: sale.id, body: { ...terms, lot: '2' } })
   const recording = startVerb(['record', sale.id], env)
   await until('it waits', () => recording.stderr() !== '')
   for (const bidder of [ann, bob]) await bidder.enterSale(sale.id)
@@ -194,7 +195,7 @@ test('a live sale is recorded, and rehearses to the same result', async () => {
     [ann, 9_000],
   ] as const)
     await bidder.placeBid({ auctionId: id, amount })
-  await http.direct(id, 'retract-bid', {})
+  await apiOf(http).retractBid({ id })
   for (const lot of [id, defended]) await http.manage(lot, 'close')
   const file = join(folder, 'live.csv')
   writeFileSync(file, (await recording.ended).stdout)

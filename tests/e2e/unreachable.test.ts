@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { range } from 'es-toolkit'
 import { expect, onTestFinished, test } from 'vitest'
 import { WebSocket } from 'ws'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/sales/lots.ts'
 import type { Role } from '../../protocol/socket/server-frames.ts'
@@ -75,8 +76,13 @@ async function openEvening() {
     /** Gives a seller's sale a bid from each guest, and cuts them all off. */
     async loseRoom(sellerToken?: string): Promise<SaleId> {
       // The room is watched from two minutes before the close.
-      const { id } = await call(sellerToken).createSale({ title: 'Clocks', closesAt: Date.now() + 115_000 })
-      await call(sellerToken).createLot(id, { lot: '1', title: 'A clock', openingBid: 1_000 })
+      const { id } = await apiOf(call(sellerToken)).createSale({
+        body: { title: 'Clocks', closesAt: Date.now() + 115_000 },
+      })
+      await apiOf(call(sellerToken)).createLot({
+        id,
+        body: { lot: '1', title: 'A clock', openingBid: 1_000 },
+      })
       for (const [at, token] of tokens.entries()) {
         await call(token).enterSale(id)
         await call(token).placeBid({ auctionId: lotIdOf(id, '1'), amount: 1_000 * (at + 1) })
@@ -158,8 +164,8 @@ test('FAIR19 a quiet sale whose bidders have gone home closes on time, also afte
   await evening.awaitHeartbeats()
 
   const closesAt = Date.now() + 25_000
-  const { id } = await evening.call().createSale({ title: 'Clocks', closesAt })
-  await evening.call().createLot(id, { lot: '1', title: 'A clock', openingBid: 1_000 })
+  const { id } = await apiOf(evening.call()).createSale({ body: { title: 'Clocks', closesAt } })
+  await apiOf(evening.call()).createLot({ id, body: { lot: '1', title: 'A clock', openingBid: 1_000 } })
   await evening.restart('SIGKILL')
 
   const auctionId = lotIdOf(id, '1')

@@ -1,6 +1,7 @@
 /** Kills a client's open connections before a bid and before a cancel-all, and checks that both arrive in time. */
 import { randomUUID } from 'node:crypto'
 import { expect } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import type { HouseHttp } from '../../clients/core/index.ts'
 import { houseHttp } from './bidder.ts'
 import type { ClientRow } from './client-table.ts'
@@ -61,12 +62,12 @@ export async function checkDeadConnections(
 /** Returns the id of a book in which the subject can sell. */
 export async function openMarket(operator: HouseHttp, marketId: string, subject: string): Promise<string> {
   const id = `${marketId}:gold`
-  await operator.runMarket('/markets', { id: marketId, feesTo: 'house' })
-  await operator.runMarket('/books', { id, base: 'GOLD', quote: 'USD' })
-  await operator.runMarket(`/books/${id}/phase`, { phase: 'continuous' })
+  await apiOf(operator).createMarket({ body: { id: marketId, feesTo: 'house' } })
+  await apiOf(operator).createBook({ body: { id, base: 'GOLD', quote: 'USD' } })
+  await apiOf(operator).changePhase({ id, body: { phase: 'continuous' } })
 
-  await operator.runMarket('/accounts', { marketId, subject })
+  await apiOf(operator).configureAccount({ body: { marketId, subject } })
   const deposit = { id: subject, marketId, subject, asset: 'GOLD', amount: 1, direction: 'deposit' }
-  await operator.runMarket('/transfers', deposit)
+  await apiOf(operator).moveFunds({ body: deposit })
   return id
 }

@@ -5,7 +5,6 @@ import { demoSellerId } from '../../../protocol/sales/demo.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { isEnded } from '../../core/index.ts'
-import { hammerLot, passLot, placeFloorBid, readDesk } from '../../core/live-sales.ts'
 import { type Demo, isPerson, refusable, seatBidders } from './bidders.ts'
 
 /** The steps of one lot, in each of which the room may bid. */
@@ -20,7 +19,7 @@ export async function callLots(demo: Demo, sale: SaleBody): Promise<void> {
 
   async function sell({ id, status }: AuctionView): Promise<void> {
     if (status === 'scheduled') await refusable(apiOf(seller).openLot({ id }))
-    let desk = await readDesk(seller, id)
+    let desk = await apiOf(seller).showDesk({ id })
     for (
       let round = 0, before = -1;
       !signal.aborted && (round < rounds || desk.auction.bidCount > before);
@@ -29,14 +28,18 @@ export async function callLots(demo: Demo, sale: SaleBody): Promise<void> {
       const source = round % 3 === 2 ? 'telephone' : 'room'
       // The room never bids against a person.
       if (round < rounds - 1 && !isPerson(desk.current?.bidderId))
-        await refusable(placeFloorBid(seller, id, { amount: desk.auction.askingBid, source }))
+        await refusable(apiOf(seller).placeFloorBid({ id, body: { amount: desk.auction.askingBid, source } }))
       before = (await seller.auction(id)).bidCount
       await pause()
-      desk = await readDesk(seller, id)
+      desk = await apiOf(seller).showDesk({ id })
     }
     if (signal.aborted) return
     const paddle = desk.current?.paddle ?? random.pick(room).paddle
-    await refusable(desk.current === undefined ? passLot(seller, id) : hammerLot(seller, id, { paddle }))
+    await refusable(
+      desk.current === undefined
+        ? apiOf(seller).passLot({ id })
+        : apiOf(seller).hammerLot({ id, body: { paddle } }),
+    )
   }
 
   while (!signal.aborted) {

@@ -14,9 +14,7 @@ import { demoSellerId, tourBidder } from '../../../protocol/sales/demo.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { findTraits, hasAuctioneer } from '../../../protocol/sales/sale-kinds.ts'
 import { apiOf } from '../../core/api/index.ts'
-import { donate, getGiving } from '../../core/billing/giving.ts'
 import { type HouseHttp, isEnded, ProblemError } from '../../core/index.ts'
-import { acceptConditions, readDesk } from '../../core/live-sales.ts'
 
 export const cents = 100
 const prefix = 'demo-'
@@ -40,7 +38,7 @@ export const isPerson = (bidderId: string | undefined): boolean => bidderId?.sta
 export const takePaddle = (bidder: HouseHttp, sale: SaleBody): Promise<{ readonly paddle: number }> =>
   sale.conditions === undefined
     ? bidder.enterSale(sale.id)
-    : acceptConditions(bidder, sale.id, sale.conditionsVersion)
+    : apiOf(bidder).enterSale({ id: sale.id, body: { conditionsVersion: sale.conditionsVersion } })
 
 /** The simulated bidder who outbids the tour's bidder. */
 export const rivalId = idOf(names[0])
@@ -73,7 +71,9 @@ export async function bidInSale(demo: Demo, sale: SaleBody): Promise<void> {
   if (findTraits(sale).isFundraiser) await checkInGuests(seller, sale)
   /** The most that anybody here pays for each lot. It is 0 once a person has been outbid on it. */
   const worth = new Map<AuctionId, number>()
-  const appeal = findTraits(sale).isFundraiser ? (await getGiving(seller, sale.id)).appeals[0] : undefined
+  const appeal = findTraits(sale).isFundraiser
+    ? (await apiOf(seller).showGiving({ id: sale.id })).appeals[0]
+    : undefined
   for (let turn = 0; !signal.aborted; turn += 1) {
     const { http } = random.pick(room)
     const { lots } = await http.lots(sale.id)
@@ -90,7 +90,10 @@ export async function bidInSale(demo: Demo, sale: SaleBody): Promise<void> {
     }
     if (appeal !== undefined && turn % 12 === 0)
       await refusable(
-        donate(http, sale.id, { appealId: appeal.id, amount: random.pick(appeal.levels).amount }),
+        apiOf(http).donate({
+          id: sale.id,
+          body: { appealId: appeal.id, amount: random.pick(appeal.levels).amount },
+        }),
       )
     await sleep(
       systemClock,
@@ -103,7 +106,7 @@ export async function bidInSale(demo: Demo, sale: SaleBody): Promise<void> {
     // Advance bids stop early, so that the room has something left to bid for.
     const isAdvance = lot.status === 'scheduled'
     if (lot.askingBid > (worth.get(lot.id) ?? 0) * (isAdvance ? 0.7 : 1)) return
-    const leaderId = (await refusable(readDesk(seller, lot.id)))?.current?.bidderId
+    const leaderId = (await refusable(apiOf(seller).showDesk({ id: lot.id })))?.current?.bidderId
     if (isPerson(leaderId)) {
       worth.set(lot.id, 0)
       if (!hasAuctioneer(sale) && isClosing(lot, demo)) return

@@ -14,6 +14,7 @@ import type { SubjectId } from '../../../protocol/ids.ts'
 import { demoCurrency, isOfAnyDemo } from '../../../protocol/sales/demo.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import type { SaleKind } from '../../../protocol/sales/sale-kinds.ts'
+import { apiOf } from '../../core/api/index.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import { usageFailure } from '../failure.ts'
 import { type Io, note, printJson, printLine } from '../io.ts'
@@ -93,7 +94,7 @@ export async function playDemo(options: PlayOptions, io: Io): Promise<void> {
   const houseFor = (token: string): HouseHttp => target.http(token, { unreachableRepeatsMax })
   const token = await target.requireManagingToken()
   // This first request is not retried, so that an unreachable server is reported immediately.
-  const { settings } = await target.http(token).house()
+  const { settings } = await apiOf(target.http(token)).showHouse()
   const operator = houseFor(token)
   const isDemoHouse = (await operator.signInMethods()).demo === true
   if (!isDemoHouse) await warnOfRealHouse(operator, target.url, io)
@@ -128,7 +129,9 @@ export async function playDemo(options: PlayOptions, io: Io): Promise<void> {
   }
   try {
     if (isDemoHouse && settings.organisationName === undefined)
-      await operator.configureHouse({ organisationName: 'Harbour Auctions (demo)', currency: demoCurrency })
+      await apiOf(operator).configureHouse({
+        body: { organisationName: 'Harbour Auctions (demo)', currency: demoCurrency },
+      })
     if (isDemoHouse) await registerSam(operator)
     await openMarket(operator, String(seed))
 

@@ -12,7 +12,6 @@ import {
 } from '../../../protocol/sales/sale-kinds.ts'
 import { incrementsForMode } from '../../../protocol/sales/sale-modes.ts'
 import { apiOf } from '../../core/api/index.ts'
-import { saveAppeal, saveItem, setGiving } from '../../core/billing/giving.ts'
 import { type HouseHttp, isEnded } from '../../core/index.ts'
 import { cents, type Demo } from './bidders.ts'
 import { prizes } from './prizes.ts'
@@ -122,26 +121,31 @@ export async function openSale({ as, everyMs }: Demo, name: DemoSale, lotCount: 
 
   const { isFundraiser } = findKindTraits(kind)
   const stock = stocks[name]
-  const { id } = await seller.createSale({
-    ...findSaleDefaults(kind, { isAuctionHouse: !isFundraiser }),
-    ...terms[name],
-    ...setPace(kind, everyMs),
-    ...(isForTour && { opensAt: findTourDate() }),
-    coverPicture: isForTour ? imageOf('ship-1') : imageOf(`cover-${kind}`, 820),
-    currency: demoCurrency,
+  const { id } = await apiOf(seller).createSale({
+    body: {
+      ...findSaleDefaults(kind, { isAuctionHouse: !isFundraiser }),
+      ...terms[name],
+      ...setPace(kind, everyMs),
+      ...(isForTour && { opensAt: findTourDate() }),
+      coverPicture: isForTour ? imageOf('ship-1') : imageOf(`cover-${kind}`, 820),
+      currency: demoCurrency,
+    },
   })
   for (const [at, { description, high, low, picture, tags, title }] of stock.things
     .slice(0, lotCount)
     .entries())
-    await seller.createLot(id, {
-      lot: String(at + 1),
-      title,
-      tags: [...tags],
-      openingBid: roundOpening(low * stock.openingShare) * cents,
-      item: {
-        description,
-        estimate: { low: low * cents, high: high * cents },
-        images: [{ ...imageOf(picture), alt: title }],
+    await apiOf(seller).createLot({
+      id,
+      body: {
+        lot: String(at + 1),
+        title,
+        tags: [...tags],
+        openingBid: roundOpening(low * stock.openingShare) * cents,
+        item: {
+          description,
+          estimate: { low: low * cents, high: high * cents },
+          images: [{ ...imageOf(picture), alt: title }],
+        },
       },
     })
   if (isFundraiser) await askForGifts(seller, id)
@@ -155,14 +159,20 @@ function roundOpening(euros: number): number {
 }
 
 async function askForGifts(seller: HouseHttp, saleId: string): Promise<void> {
-  await setGiving(seller, saleId, { goal: 5_000 * cents })
-  await saveAppeal(seller, saleId, {
-    title: 'A new boat for the sailing school',
-    levels: [
-      { amount: 250 * cents, label: 'A sail' },
-      { amount: 100 * cents, label: 'A pair of oars' },
-      { amount: 25 * cents, label: 'A life jacket' },
-    ],
+  await apiOf(seller).setGiving({ id: saleId, body: { goal: 5_000 * cents } })
+  await apiOf(seller).addAppeal({
+    id: saleId,
+    body: {
+      title: 'A new boat for the sailing school',
+      levels: [
+        { amount: 250 * cents, label: 'A sail' },
+        { amount: 100 * cents, label: 'A pair of oars' },
+        { amount: 25 * cents, label: 'A life jacket' },
+      ],
+    },
   })
-  await saveItem(seller, saleId, { title: 'Gala tote bag', price: 15 * cents, stock: 50 })
+  await apiOf(seller).addSaleItem({
+    id: saleId,
+    body: { title: 'Gala tote bag', price: 15 * cents, stock: 50 },
+  })
 }

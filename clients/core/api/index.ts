@@ -10,6 +10,10 @@ import { type HttpRequester, queryText } from '../http/http-requester.ts'
 import { type AnyInput, type Arguments, fillPath, type Output } from './call.ts'
 import { type Route, routes } from './routes.ts'
 
+export type { AuctionItem } from '../../../protocol/auctions/item.ts'
+export type { InvoiceBody as Invoice } from '../../../protocol/office/billing/invoices.ts'
+export type { PurchaseRecord as Purchase } from '../../../protocol/office/billing/purchases.ts'
+export type { PurchaseOffer as Offer } from '../../../protocol/office/billing/resale.ts'
 export type { Input, Output } from './call.ts'
 
 /** Opening a WebSocket and redirecting a browser are the only operations without a call. */
@@ -19,7 +23,7 @@ export type Api = {
   ) => Promise<Output<Id>>
 }
 
-type Http = Pick<HttpRequester, 'call' | 'exchange'>
+type Http = Pick<HttpRequester, 'call' | 'exchange' | 'send'>
 
 /** Creates the calls on a client from `connectHttp`, whose token, retries and errors they share. */
 export function createApi(http: Http): Api {
@@ -42,10 +46,16 @@ export function apiOf(http: Http): Api {
 async function send(http: Http, [method, pattern, result]: Route, input: AnyInput): Promise<unknown> {
   const { body = {}, file, idempotencyKey, query = {}, type = 'application/json' } = input
   const path = fillPath(pattern, input) + queryText(query)
-  const content =
-    method === 'GET'
-      ? undefined
-      : { ...input, body: file ?? JSON.stringify(body), type, key: idempotencyKey as RequestId | undefined }
+  const key = idempotencyKey as RequestId | undefined
+
+  // `send` lets a page check a body first. It would also queue orders, which these calls leave to `http.order`.
+  const isPlainWrite = method !== 'GET' && file === undefined && !pattern.startsWith('/orders')
+  if (isPlainWrite && (result === 'json' || result === 'none')) {
+    const answer = await http.send(method, path, body, key, input)
+    return result === 'json' ? answer : undefined
+  }
+
+  const content = method === 'GET' ? undefined : { ...input, body: file ?? JSON.stringify(body), type, key }
   if (result === 'json') return http.call(method, path, content)
   const received = await http.exchange(method, path, content, result === 'bytes' ? '*/*' : undefined)
   if (result !== 'bytes') return result === 'text' ? received.text : undefined

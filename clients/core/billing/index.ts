@@ -1,17 +1,5 @@
-/** The entry point `martillo/client/billing`: calls for everything that happens after the hammer. */
+/** The entry point `martillo/client/billing`: two calls for invoices. `martillo/client/api` has these and every other. */
 
-export type { AccountsFormat, SaleTotalsBody } from '../../../protocol/office/billing/accounts.ts'
-export type * from '../../../protocol/office/billing/cards.ts'
-export type * from '../../../protocol/office/billing/giving.ts'
 export type { InvoiceStatus, PaymentMethod } from '../../../protocol/office/billing/invoice-terms.ts'
 export type * from '../../../protocol/office/billing/invoices.ts'
-export type * from '../../../protocol/office/billing/payment-problems.ts'
-export type { PurchaseRecord, PurchaseRecordsBody } from '../../../protocol/office/billing/purchases.ts'
-export * from './accounts.ts'
-export * from './cards.ts'
-export * from './giving.ts'
-export * from './invoices.ts'
-export * from './orders.ts'
-export * from './payment-problems.ts'
-export * from './purchases.ts'
-export * from './resale.ts'
+export { type BookAddress, type InvoiceFilter, listInvoices, recordPayment } from './invoices.ts'

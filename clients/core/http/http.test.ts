@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { ManualClock } from '../../../lib/runtime/clock.ts'
 import type { AuctionId, RequestId } from '../../../protocol/ids.ts'
+import { apiOf } from '../api/index.ts'
 import { ProblemError } from '../errors.ts'
 import type { Fetch, HttpRequest } from '../ports.ts'
 import { HouseHttp } from './http.ts'
@@ -77,7 +78,7 @@ describe('HouseHttp', () => {
     await http.bids(id, { after: 7 })
     await http.auction(id)
     await http.manage(id, 'pause')
-    await http.extend(id, { byMs: 5000 })
+    await apiOf(http).extendAuction({ id, body: { byMs: 5000 } })
     expect(calls.map((call) => `${call.method} ${call.url.slice(21)} ${call.body ?? ''}`.trim())).toEqual([
       'GET /auctions?status=open&tag=art%20%26%20craft&limit=5',
       'GET /auctions',
@@ -92,7 +93,11 @@ describe('HouseHttp', () => {
   it('takes a key for manage and extend, and a number as the extension', async () => {
     const { http, calls } = house({ status: 200, body: {} }, { status: 200, body: {} })
     await http.manage('a' as AuctionId, 'pause', {}, 'first' as RequestId)
-    await http.extend('a' as AuctionId, 5000, 'second' as RequestId)
+    await apiOf(http).extendAuction({
+      id: 'a' as AuctionId,
+      body: { byMs: 5000 },
+      idempotencyKey: 'second' as RequestId,
+    })
     expect(calls.map(({ body, headers }) => [body, headers['idempotency-key']])).toEqual([
       ['{}', 'first'],
       ['{"byMs":5000}', 'second'],
@@ -213,12 +218,14 @@ describe('HouseHttp', () => {
     expect(await read(house(closed, closed, found))).toEqual(['unreachable', 2])
     expect(await read(house(failure('ECONNREFUSED'), found))).toEqual(['unreachable', 1])
     expect(await read(patientHouse(0, closed, found))).toEqual(['unreachable', 1])
-    await expect(house(closed, found).http.inviteBuyer('ann')).rejects.toMatchObject({ code: 'unreachable' })
+    await expect(apiOf(house(closed, found).http).inviteBuyer({ id: 'ann' })).rejects.toMatchObject({
+      code: 'unreachable',
+    })
   })
 
   it('CLIENT14 does not resend a write that would send a second e-mail', async () => {
     const { http, calls } = house(new Error('ECONNRESET'))
-    await expect(http.inviteBuyer('ann')).rejects.toMatchObject({ code: 'unreachable' })
+    await expect(apiOf(http).inviteBuyer({ id: 'ann' })).rejects.toMatchObject({ code: 'unreachable' })
     expect(calls).toHaveLength(1)
   })
 

@@ -1,4 +1,8 @@
-/** The published methods of the HTTP client. A new operation needs none: `api/` has a call for each. */
+/**
+ * The HTTP client. `api/` has a call for each operation, so add no method here.
+ *
+ * These methods exist because a released guide shows them, or because bidders' pages use them and carry no table of routes.
+ */
 
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { WatchListBody } from '../../../protocol/auctions/buyers.ts'
@@ -9,7 +13,6 @@ import type {
   CandlesBody,
   MarketsBody,
   OrderAnswer,
-  OrdersBody,
 } from '../../../protocol/exchange/exchange-answers.ts'
 import type {
   AuctionsBody,
@@ -17,66 +20,23 @@ import type {
   BuyerRegisteredBody,
   EndpointBody,
   EndpointsBody,
-  HouseBody,
   StreamBody,
   TokenIssuedBody,
-  TokensRevokedBody,
 } from '../../../protocol/http/http-answers.ts'
 import type { HttpRequestOf } from '../../../protocol/http/http-bodies.ts'
 import type { AuctionsQuery, HttpQueryOf } from '../../../protocol/http/http-queries.ts'
 import type {
   BuyerProfileBody,
-  DeadLetterSettledBody,
-  DeadLettersBody,
   OidcStartedBody,
   PictureStoredBody,
   PushKeyBody,
-  ServersBody,
   SignedInBody,
-  SignInCodeBody,
   SignInMethodsBody,
 } from '../../../protocol/http/page-answers.ts'
 import type { AuctionId, RequestId, SaleId, SubjectId } from '../../../protocol/ids.ts'
-import type {
-  OfferBody,
-  OffersBody,
-  OrderRetriedBody,
-  OrderSagaBody,
-  OrderTotalsBody,
-  ParkedOrdersBody,
-  SaleOrderBody,
-  SaleOrdersBody,
-} from '../../../protocol/office/after-sale.ts'
-import type { PeopleBody, PeopleImportedBody, PersonBody } from '../../../protocol/office/guests.ts'
-import type { MailStatus, TestMailResult } from '../../../protocol/office/mail.ts'
-import type {
-  EmailSignedInBody,
-  EmailSignInStartedBody,
-  SignInLinkBody,
-  StaffInvitedBody,
-  StaffListBody,
-} from '../../../protocol/office/sign-in.ts'
-import type { BackupStatusBody } from '../../../protocol/operating/backup.ts'
-import type { TableName } from '../../../protocol/operating/export-tables.ts'
-import type {
-  ExportBody,
-  LogLinesBody,
-  ReportRun,
-  ReportRunsBody,
-} from '../../../protocol/operating/reports.ts'
-import type { CatalogueBody, StaffTermsBody } from '../../../protocol/sales/catalogue-answers.ts'
-import type { LotBatchBody } from '../../../protocol/sales/lot-batch.ts'
-import type {
-  BlockBody,
-  BlocksBody,
-  DepositsBody,
-  LotsBody,
-  PaddleBody,
-  PaddlesBody,
-  PurchasesBody,
-  SaleBody,
-  SalesBody,
-} from '../../../protocol/sales/sale-answers.ts'
+import type { SaleOrderBody, SaleOrdersBody } from '../../../protocol/office/after-sale.ts'
+import type { EmailSignInStartedBody } from '../../../protocol/office/sign-in.ts'
+import type { LotsBody, PaddleBody, SaleBody, SalesBody } from '../../../protocol/sales/sale-answers.ts'
 import type { ServerFrameOf, StreamEventBody } from '../../../protocol/socket/server-frames.ts'
 import { callRoute, fillPath } from '../api/call.ts'
 import { copyRequest } from '../exchange/copy-request.ts'
@@ -180,11 +140,6 @@ export class HouseHttp extends HttpRequester {
     await callRoute(this, 'DELETE /buyers/:id', { id: buyerId })
   }
 
-  /** Erases the details that were kept to collect an unpaid purchase. For operators. */
-  async finishErasure(buyerId: SubjectId): Promise<void> {
-    await callRoute(this, 'DELETE /buyers/:id/retained-details', { id: buyerId })
-  }
-
   /** Lists a buyer's additional webhook endpoints. */
   endpoints(buyerId: SubjectId): Promise<EndpointsBody> {
     return callRoute(this, 'GET /buyers/:id/endpoints', { id: buyerId })
@@ -223,58 +178,12 @@ export class HouseHttp extends HttpRequester {
     return callRoute(this, 'POST /bids', { body: bid, idempotencyKey: key })
   }
 
-  createSale(terms: HttpRequestOf<'createSale'>, key?: RequestId): Promise<SaleBody> {
-    return callRoute(this, 'POST /sales', { body: terms, idempotencyKey: key })
-  }
-
   sales(query: { readonly after?: string; readonly limit?: number } = {}): Promise<SalesBody> {
     return callRoute(this, 'GET /sales', { query })
   }
 
   sale(saleId: SaleId): Promise<SaleBody> {
     return callRoute(this, 'GET /sales/:id', { id: saleId })
-  }
-
-  /** Changes the given fields; `null` removes an optional one. */
-  editSale(saleId: SaleId, changes: HttpRequestOf<'editSale'>): Promise<SaleBody> {
-    return callRoute(this, 'PATCH /sales/:id', { id: saleId, body: changes })
-  }
-
-  /** Publishes a draft. Calling it again is harmless, and finishes an interrupted publication. */
-  publishSale(saleId: SaleId, request: HttpRequestOf<'publishSale'> = {}): Promise<SaleBody> {
-    return callRoute(this, 'POST /sales/:id/publish', { id: saleId, body: request })
-  }
-
-  /** Deletes a lot of a draft. */
-  async deleteLot(saleId: SaleId, lot: string): Promise<void> {
-    await callRoute(this, 'DELETE /sales/:id/lots/:lot', { id: saleId, lot })
-  }
-
-  /** A page of lots with their terms and private fields, for the sale's staff. */
-  catalogue(
-    saleId: SaleId,
-    query: { readonly after?: string; readonly limit?: number } = {},
-  ): Promise<CatalogueBody> {
-    return callRoute(this, 'GET /sales/:id/catalogue', { id: saleId, query })
-  }
-
-  /** The terms and private fields of one lot or auction, for its staff. */
-  auctionTerms(auctionId: AuctionId): Promise<StaffTermsBody> {
-    return callRoute(this, 'GET /auctions/:id/terms', { id: auctionId })
-  }
-
-  /** Deletes a draft, or a sale whose lots are over. */
-  async removeSale(saleId: SaleId): Promise<void> {
-    await callRoute(this, 'DELETE /sales/:id', { id: saleId })
-  }
-
-  createLot(saleId: SaleId, lot: HttpRequestOf<'createLot'>, key?: RequestId): Promise<AuctionView> {
-    return callRoute(this, 'POST /sales/:id/lots', { id: saleId, body: lot, idempotencyKey: key })
-  }
-
-  /** Adds or updates up to `lotsPerBatchMax` lots. The request must fit `bodyBytesMax`. */
-  batchLots(saleId: SaleId, batch: HttpRequestOf<'batchLots'>): Promise<LotBatchBody> {
-    return callRoute(this, 'POST /sales/:id/lots/batch', { id: saleId, body: batch })
   }
 
   /** A page of lots in catalogue order. `after` is a lot number. */
@@ -292,78 +201,6 @@ export class HouseHttp extends HttpRequester {
     return callRoute(this, 'GET /sales/:id/paddle', { id: saleId })
   }
 
-  admitBidder(saleId: SaleId, decision: HttpRequestOf<'admitBidder'>): Promise<PaddleBody> {
-    return callRoute(this, 'POST /sales/:id/paddles', { id: saleId, body: decision })
-  }
-
-  /**
-   * A page of a sale's bidders, for its staff. `after` is a paddle number. `lot` selects the bidders on that
-   * lot.
-   */
-  paddles(
-    saleId: SaleId,
-    query: { readonly lot?: string; readonly after?: number; readonly limit?: number } = {},
-  ): Promise<PaddlesBody> {
-    return callRoute(this, 'GET /sales/:id/paddles', { id: saleId, query })
-  }
-
-  /** People whom the caller may see. A page may be empty and still have a `next`. */
-  people(query: Partial<HttpQueryOf<'people'>> = {}): Promise<PeopleBody> {
-    return callRoute(this, 'GET /people', { query })
-  }
-
-  /** Adds a walk-in. The problem `likely_duplicate` lists similar people in `duplicates`. */
-  addPerson(person: HttpRequestOf<'addPerson'>, key?: RequestId): Promise<PersonBody> {
-    return callRoute(this, 'POST /people', { body: person, idempotencyKey: key })
-  }
-
-  /** Imports one batch of a guest list. `importGuests` in tables/import-guests.ts sends a whole list. */
-  importPeople(batch: HttpRequestOf<'importPeople'>): Promise<PeopleImportedBody> {
-    return callRoute(this, 'POST /people/import', { body: batch })
-  }
-
-  /** Records a change to a bidder's deposit. */
-  recordDeposit(saleId: SaleId, deposit: HttpRequestOf<'recordDeposit'>): Promise<PaddleBody> {
-    return callRoute(this, 'POST /sales/:id/deposits', { id: saleId, body: deposit })
-  }
-
-  /** A page of the deposits that bidders have paid and had refunded, for the sale's staff. */
-  deposits(
-    saleId: SaleId,
-    query: { readonly after?: number; readonly limit?: number } = {},
-  ): Promise<DepositsBody> {
-    return callRoute(this, 'GET /sales/:id/deposits', { id: saleId, query })
-  }
-
-  /** Blocks a bidder from all sales and auctions, or lifts the block. */
-  blockBidder(wanted: HttpRequestOf<'blockBidder'>): Promise<BlockBody> {
-    return callRoute(this, 'POST /blocks', { body: wanted })
-  }
-
-  /** A page of blocked bidders, ordered by id. */
-  blocked(query: { readonly after?: SubjectId; readonly limit?: number } = {}): Promise<BlocksBody> {
-    return callRoute(this, 'GET /blocks', { query })
-  }
-
-  /**
-   * A page of a sale's purchases and their costs. Staff see all, and bidders see their own. A page may be
-   * short.
-   */
-  purchases(
-    saleId: SaleId,
-    query: { readonly paddle?: number; readonly after?: string; readonly limit?: number } = {},
-  ): Promise<PurchasesBody> {
-    return callRoute(this, 'GET /sales/:id/purchases', { id: saleId, query })
-  }
-
-  /**
-   * Performs an auctioneer's action on a lot: `open`, `reopen`, `asking-bid`, `floor-bid`, `retract-bid` or
-   * `announce`.
-   */
-  direct(auctionId: AuctionId, act: string, body: object, key?: RequestId): Promise<AuctionView> {
-    return this.send('POST', fillPath(`/auctions/:id/${act}`, { id: auctionId }), body, key)
-  }
-
   issueToken(wanted: HttpRequestOf<'issueToken'>): Promise<TokenIssuedBody> {
     return callRoute(this, 'POST /tokens', { body: wanted })
   }
@@ -373,17 +210,8 @@ export class HouseHttp extends HttpRequester {
     return callRoute(this, 'POST /tokens/renew')
   }
 
-  revokeTokens(wanted: HttpRequestOf<'revokeTokens'>): Promise<TokensRevokedBody> {
-    return callRoute(this, 'POST /tokens/revoke', { body: wanted })
-  }
-
   signInMethods(): Promise<SignInMethodsBody> {
     return callRoute(this, 'GET /sign-in')
-  }
-
-  /** A one-time code for the token of this client, which must be an operator's. */
-  createSignInCode(): Promise<SignInCodeBody> {
-    return callRoute(this, 'POST /sign-in/codes')
   }
 
   redeemSignInCode(code: string): Promise<SignedInBody> {
@@ -393,34 +221,6 @@ export class HouseHttp extends HttpRequester {
   /** Mails a code if the address is known. The response does not say whether it is. */
   startEmailSignIn(email: string): Promise<EmailSignInStartedBody> {
     return callRoute(this, 'POST /sign-in/email/start', { body: { email }, reportsLimit: true })
-  }
-
-  finishEmailSignIn(email: string, code: string): Promise<EmailSignedInBody> {
-    return callRoute(this, 'POST /sign-in/email/finish', { body: { email, code }, reportsLimit: true })
-  }
-
-  createBuyerSignInLink(buyerId: SubjectId): Promise<SignInLinkBody> {
-    return callRoute(this, 'POST /buyers/:id/sign-in-link', { id: buyerId })
-  }
-
-  createOwnSignInLink(): Promise<SignInLinkBody> {
-    return callRoute(this, 'POST /sign-in/links')
-  }
-
-  inviteStaff(member: HttpRequestOf<'inviteStaff'>): Promise<StaffInvitedBody> {
-    return callRoute(this, 'POST /staff', { body: member })
-  }
-
-  staff(): Promise<StaffListBody> {
-    return callRoute(this, 'GET /staff')
-  }
-
-  createStaffSignInLink(id: SubjectId): Promise<SignInLinkBody> {
-    return callRoute(this, 'POST /staff/:id/sign-in-link', { id })
-  }
-
-  async removeStaff(id: SubjectId): Promise<void> {
-    await callRoute(this, 'DELETE /staff/:id', { id })
   }
 
   startOidc(): Promise<OidcStartedBody> {
@@ -442,51 +242,6 @@ export class HouseHttp extends HttpRequester {
 
   pushKey(): Promise<PushKeyBody> {
     return callRoute(this, 'GET /push')
-  }
-
-  /** Queues an invitation by e-mail. Sellers may invite only their own guests. */
-  inviteBuyer(buyerId: string, body: HttpRequestOf<'inviteBuyer'> = {}): Promise<{ readonly queued: true }> {
-    return callRoute(this, 'POST /buyers/:id/invitation', { id: buyerId, body })
-  }
-
-  mailStatus(): Promise<MailStatus> {
-    return callRoute(this, 'GET /mail')
-  }
-
-  sendTestMail(body: HttpRequestOf<'sendTestMail'>): Promise<TestMailResult> {
-    return callRoute(this, 'POST /mail/test', { body })
-  }
-
-  deadLetters(): Promise<DeadLettersBody> {
-    return callRoute(this, 'GET /dead-letters')
-  }
-
-  settleDeadLetter(id: string, action: 'retry' | 'drop'): Promise<DeadLetterSettledBody> {
-    return callRoute(this, 'POST /dead-letters', { body: { id, action } })
-  }
-
-  servers(): Promise<ServersBody> {
-    return callRoute(this, 'GET /house/servers')
-  }
-
-  house(): Promise<HouseBody> {
-    return callRoute(this, 'GET /house')
-  }
-
-  configureHouse(wanted: HttpRequestOf<'configureHouse'>): Promise<HouseBody> {
-    return callRoute(this, 'POST /house', { body: wanted })
-  }
-
-  showBackupStatus(): Promise<BackupStatusBody> {
-    return callRoute(this, 'GET /house/backup')
-  }
-
-  endDrill(): Promise<BackupStatusBody> {
-    return callRoute(this, 'POST /house/end-drill')
-  }
-
-  shiftClock(wanted: HttpRequestOf<'shiftClock'>): Promise<HouseBody> {
-    return callRoute(this, 'POST /house/clock', { body: wanted })
   }
 
   auctions(query: AuctionsQuery = {}): Promise<AuctionsBody> {
@@ -541,19 +296,6 @@ export class HouseHttp extends HttpRequester {
     return callRoute(this, 'PATCH /auctions/:id', { id: auctionId, body: changes, idempotencyKey: key })
   }
 
-  /**
-   * Extends an auction. `terms.expect` names the current deadline, so that the same extension is not applied
-   * twice. A number is short for `{ byMs }`.
-   */
-  extend(
-    auctionId: AuctionId,
-    terms: HttpRequestOf<'extendAuction'> | number,
-    key?: RequestId,
-  ): Promise<AuctionView> {
-    const body = typeof terms === 'number' ? { byMs: terms } : terms
-    return callRoute(this, 'POST /auctions/:id/extend', { id: auctionId, body, idempotencyKey: key })
-  }
-
   markets(): Promise<MarketsBody> {
     return callRoute(this, 'GET /markets')
   }
@@ -561,14 +303,6 @@ export class HouseHttp extends HttpRequester {
   /** A book with its best `depth` levels. */
   book(bookId: string, depth: number): Promise<BookWithLevels> {
     return callRoute(this, 'GET /books/:id', { id: bookId, query: { depth } })
-  }
-
-  /** A page of a book's resting orders (see protocol/exchange/order-book.ts). */
-  orders(
-    bookId: string,
-    query: { readonly after?: string; readonly limit?: number } = {},
-  ): Promise<OrdersBody> {
-    return callRoute(this, 'GET /books/:id/orders', { id: bookId, query })
   }
 
   /** One-minute trade summaries for the most recent minutes. */
@@ -598,11 +332,6 @@ export class HouseHttp extends HttpRequester {
     return this.send('POST', '/orders/batch', body)
   }
 
-  /** Sends an operator's command for a market, a book or an account. */
-  async runMarket(path: string, body: object): Promise<void> {
-    await this.send('POST', path, body)
-  }
-
   /** The way of an order after a sale: to its buyer, its seller and operators. */
   saleOrder(id: string): Promise<SaleOrderBody> {
     return callRoute(this, 'GET /after-sale/orders/:id', { id })
@@ -611,48 +340,5 @@ export class HouseHttp extends HttpRequester {
   /** The latest first: what the reader bought or, with itself as `seller`, sold; to operators those of everybody. */
   saleOrders(query: Partial<HttpQueryOf<'saleOrders'>> = {}): Promise<SaleOrdersBody> {
     return callRoute(this, 'GET /after-sale/orders', { query })
-  }
-
-  /** One page of the history of a period, as rows. */
-  exportPage(table: TableName, query: Partial<HttpQueryOf<'export'>>): Promise<ExportBody> {
-    return callRoute(this, 'GET /exports/:table', { table, query })
-  }
-
-  reportRuns(): Promise<ReportRunsBody> {
-    return callRoute(this, 'GET /report-runs')
-  }
-
-  async noteReportRun(run: ReportRun): Promise<void> {
-    await callRoute(this, 'POST /report-runs', { body: run })
-  }
-
-  logLines(query: Partial<HttpQueryOf<'logLines'>> = {}): Promise<LogLinesBody> {
-    return callRoute(this, 'GET /log-lines', { query })
-  }
-
-  parkedOrders(limit?: number): Promise<ParkedOrdersBody> {
-    return callRoute(this, 'GET /after-sale/parked', { query: { limit } })
-  }
-
-  orderSaga(id: string): Promise<OrderSagaBody> {
-    return callRoute(this, 'GET /after-sale/orders/:id/saga', { id })
-  }
-
-  orderTotals(range: { readonly from?: number; readonly to?: number } = {}): Promise<OrderTotalsBody> {
-    return callRoute(this, 'GET /after-sale/totals', { query: range })
-  }
-
-  /** The caller's second-chance offers. */
-  offers(limit?: number): Promise<OffersBody> {
-    return callRoute(this, 'GET /after-sale/offers', { query: { limit } })
-  }
-
-  /** Check `status` in the result: an offer that is no longer open does not change. */
-  answerOffer(id: string, accept: boolean): Promise<OfferBody> {
-    return callRoute(this, 'POST /after-sale/offers/:id/answer', { id, body: { accept } })
-  }
-
-  retryOrder(id: string): Promise<OrderRetriedBody> {
-    return callRoute(this, 'POST /after-sale/orders/:id/retry', { id })
   }
 }

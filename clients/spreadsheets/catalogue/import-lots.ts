@@ -10,6 +10,7 @@ import { durationMsMax } from '../../../protocol/limits.ts'
 import type { LotOutcome } from '../../../protocol/sales/lot-batch.ts'
 import { lotIdOf, lotsPerBatchMax } from '../../../protocol/sales/lots.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
+import { apiOf } from '../../core/api/index.ts'
 import { splitBatches } from '../../core/batches.ts'
 import type { HouseHttp } from '../../core/http/http.ts'
 import { compareLots, type ImportPlan, type PlannedLot, type Progress } from './compare-lots.ts'
@@ -76,7 +77,8 @@ async function send<File extends Photo>(
       skipRefused: true,
       ...(step === 'check' && { dryRun: true }),
     }
-    for (const outcome of (await http.batchLots(sale.id, batch)).lots) outcomes.set(outcome.lot, outcome)
+    for (const outcome of (await apiOf(http).batchLots({ id: sale.id, body: batch })).lots)
+      outcomes.set(outcome.lot, outcome)
   }
   return lots.map((lot) => {
     const { code, detail, outcome } = outcomes.get(lot.lot) ?? {}
@@ -203,7 +205,7 @@ function refuseTaken<File extends Photo>(
 }
 
 async function withdraw(http: HouseHttp, sale: SaleBody, lot: string): Promise<void> {
-  if (sale.draft) return http.deleteLot(sale.id, lot)
+  if (sale.draft) return apiOf(http).deleteLot({ id: sale.id, lot })
   const { bidCount, id, seq } = await http.auction(lotIdOf(sale.id, lot))
   // The server refuses the outdated `seq` 0, which protects a bid that arrived after the review.
   await http.manage(id, 'cancel', {

@@ -3,6 +3,7 @@ import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
+import { apiOf } from '../../core/api/index.ts'
 import type { HouseHttp } from '../../core/http/http.ts'
 import { listStoredIn, readStored } from './fields.ts'
 import type { SaleLot } from './lots.ts'
@@ -45,4 +46,4 @@ export function toSaleLot(view: AuctionView): SaleLot {
 
 /** The lots in catalogue order, for staff. */
 export const readSaleLots = (http: HouseHttp, saleId: SaleId): Promise<SaleLot[]> =>
-  readPages((query) => http.catalogue(saleId, query))
+  readPages((query) => apiOf(http).listCatalogue({ id: saleId, query }))

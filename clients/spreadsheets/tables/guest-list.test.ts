@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { bodyBytesMax } from '../../../protocol/limits.ts'
-import type { Guest } from '../../../protocol/office/guests.ts'
+import type { Input } from '../../core/api/index.ts'
 import { readGuests, readGuestTable } from './guest-list.ts'
 import { importGuests } from './import-guests.ts'
 
@@ -99,7 +99,7 @@ it('sends batches that fit a request, printed paddle numbers first', async () =>
     guest: { name: `G${row}`, postalAddress: '家'.repeat(400), ...(row === 249 && { paddle: 1 }) },
   }))
   let sent = 0
-  const importPeople = async (body: { people: Guest[] }) => {
+  const importPeople = async ({ body }: Input<'importPeople'>) => {
     expect(Buffer.byteLength(JSON.stringify(body))).toBeLessThanOrEqual(bodyBytesMax)
     return { dryRun: false, results: body.people.map(() => ({ outcome: 'added' as const, paddle: ++sent })) }
   }

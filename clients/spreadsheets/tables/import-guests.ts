@@ -5,7 +5,7 @@ import { bodyBytesMax } from '../../../protocol/limits.ts'
 import { type GuestResult, guestsPerImportMax } from '../../../protocol/office/guests.ts'
 import { orderedNameKey } from '../../../protocol/office/same-guest.ts'
 import { utf8Length } from '../../../protocol/socket/utf8.ts'
-import type { HouseHttp } from '../../core/http/http.ts'
+import type { Api } from '../../core/api/index.ts'
 import type { GuestRow } from './guest-list.ts'
 
 export type ImportedGuest = GuestRow & GuestResult
@@ -23,7 +23,7 @@ const batchBytes = bodyBytesMax - 1_024
 
 /** Returns one result for each guest, in the order of the rows. */
 export async function importGuests(
-  http: Pick<HouseHttp, 'importPeople'>,
+  api: Pick<Api, 'importPeople'>,
   guests: readonly GuestRow[],
   { dryRun = false, onProgress, saleId, update }: ImportOptions = {},
 ): Promise<readonly ImportedGuest[]> {
@@ -34,11 +34,13 @@ export async function importGuests(
   const imported: ImportedGuest[] = []
   for (const batch of splitIntoBatches(countNamesakes(ordered))) {
     const people = batch.map(({ guest }) => guest)
-    const { results } = await http.importPeople({
-      people,
-      dryRun,
-      ...(update && { update }),
-      ...(saleId !== undefined && { saleId }),
+    const { results } = await api.importPeople({
+      body: {
+        people,
+        dryRun,
+        ...(update && { update }),
+        ...(saleId !== undefined && { saleId }),
+      },
     })
     imported.push(...batch.map((row, at) => ({ ...row, ...(results[at] as GuestResult) })))
     onProgress?.(imported.length, guests.length)

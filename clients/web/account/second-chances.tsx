@@ -7,7 +7,7 @@
 
 import type { JSX } from 'preact'
 import type { OfferBody } from '../../../protocol/office/after-sale.ts'
-import { listBuyerOffers } from '../../core/billing/resale.ts'
+import { callRoute } from '../../core/api/call.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import { ProblemError } from '../../core/index.ts'
 import { findAuction } from '../base/auction-lookup.ts'
@@ -23,16 +23,18 @@ interface Offer extends OfferBody {
 
 /** With invoices, an offer has its own panel. */
 async function listBookedLots(http: HouseHttp, buyerId: string): Promise<readonly string[]> {
-  const { offers } = await listBuyerOffers(http, buyerId).catch((error: unknown) => {
-    if (!(error instanceof ProblemError)) throw error
-    return { offers: [] }
-  })
+  const { offers } = await callRoute(http, 'GET /buyers/:id/offers', { id: buyerId }).catch(
+    (error: unknown) => {
+      if (!(error instanceof ProblemError)) throw error
+      return { offers: [] }
+    },
+  )
   return offers.map(({ auctionId }) => auctionId)
 }
 
 async function readOffers(http: HouseHttp, buyerId: string): Promise<readonly Offer[]> {
   // A deployment may run without orders.
-  const { offers = [] } = (await http.offers().catch(ifMissing)) ?? {}
+  const { offers = [] } = (await callRoute(http, 'GET /after-sale/offers').catch(ifMissing)) ?? {}
   const open = offers.filter(({ status }) => status === 'open')
   const booked = open.length === 0 ? [] : await listBookedLots(http, buyerId)
 
@@ -55,7 +57,14 @@ export function SecondChances({ buyerId }: { readonly buyerId: string }): JSX.El
           offer={offer}
           note={t`The winner did not pay, and yours was the next best bid.`}
           confirmation={t`Purchase confirmed. Your order will appear here shortly.`}
-          send={async (accept) => (await app.http.answerOffer(offer.id, accept)).status}
+          send={async (accept) =>
+            (
+              await callRoute(app.http, 'POST /after-sale/offers/:id/answer', {
+                id: offer.id,
+                body: { accept },
+              })
+            ).status
+          }
         />
       ))}
     </>

@@ -10,7 +10,6 @@ import type { PaddleBody, SaleBody } from '../../../protocol/sales/sale-answers.
 import type { StreamEventBody } from '../../../protocol/socket/server-frames.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { type LiveLoad, ProblemError, type Session } from '../../core/index.ts'
-import { acceptConditions } from '../../core/live-sales.ts'
 import { type LotApp, sentenceFor } from '../base/app.ts'
 import { followLive } from '../base/follow-live.ts'
 import { dropAllShared, dropShared, findShared, type Share, share } from '../base/shared.ts'
@@ -100,7 +99,10 @@ export class SaleVisit {
     const request =
       seen?.conditions === undefined
         ? http.enterSale(this.saleId)
-        : acceptConditions(http, this.saleId, seen.conditionsVersion)
+        : callRoute(http, 'POST /sales/:id/paddle', {
+            id: this.saleId,
+            body: { conditionsVersion: seen.conditionsVersion },
+          })
     try {
       const paddle = await request
       // Once the live read has a paddle, it may be newer than this response.

@@ -2,6 +2,7 @@ import { afterEach, expect, test, vi } from 'vitest'
 import type { PageFeature } from '../../../protocol/http/page-answers.ts'
 import { lastRelease, readPart } from '../../../tests/support/releases.ts'
 import { listRequestFields } from '../../../tests/support/request-fields.ts'
+import { apiOf } from '../../core/api/index.ts'
 import { HouseHttp } from '../../core/index.ts'
 import { platform } from '../../core/platform.ts'
 import { featuresOn } from './features.ts'
@@ -63,6 +64,7 @@ test('COMPAT13: a write with a newer field leaves only after the server has name
   const callOff = () => http.send('POST', '/sales/gala/close', { withdraw: true })
 
   await expect(callOff()).rejects.toThrow('upgrade')
+  await expect(apiOf(http).closeSale({ id: 'gala', body: { withdraw: true } })).rejects.toThrow('upgrade')
   featuresOn.value = ['another_feature']
   await expect(callOff()).rejects.toThrow('upgrade')
   expect(fetch).not.toHaveBeenCalled()

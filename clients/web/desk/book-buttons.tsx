@@ -3,7 +3,7 @@
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { DeskBody, WrittenBid } from '../../../protocol/sales/live-sales.ts'
-import { executeWrittenBid } from '../../core/live-sales.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { shortBidMoney } from '../base/bid-money.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
@@ -54,7 +54,10 @@ export function BookButtons(props: BookProps & { readonly rostrum: Rostrum }): J
           about={t`paddle ${paddle}`}
           stake={{ subject: `${id} ${paddle}`, amount: terms.amount ?? props.bid.amount }}
           onPress={() =>
-            executeWrittenBid(app.http, id, { paddle, ...terms, expect: { seq } }).then(
+            callRoute(app.http, 'POST /auctions/:id/execute-written-bid', {
+              id,
+              body: { paddle, ...terms, expect: { seq } },
+            }).then(
               (lot) => props.rostrum.learn(lot),
               (error: unknown) => app.say(explainRefusal(error), 'bad'),
             )

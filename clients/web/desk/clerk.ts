@@ -7,14 +7,15 @@
  * Questions are asked here, so that a key and its button cannot differ.
  * Source: docs/internals/spec.md CLERK10, CLERK11.
  */
+
 import { signal } from '@preact/signals'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { pickMultiplier } from '../../../protocol/auctions/multiplier.ts'
+import type { HttpRequestOf } from '../../../protocol/http/http-bodies.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import { findTraits } from '../../../protocol/sales/sale-kinds.ts'
 import { apiOf } from '../../core/api/index.ts'
 import { isEnded, ProblemError } from '../../core/index.ts'
-import { hammerLot, passLot, placeFloorBid } from '../../core/live-sales.ts'
 import { numberOf } from '../auction/sale-lots.ts'
 import { findSection } from '../auction/sale-words.ts'
 import type { App } from '../base/app.ts'
@@ -254,14 +255,17 @@ export class Clerk {
         if (isTyped) return this.#hammer(lot, this.#readPaddle())
         return needsPaddle(lot) ? this.#hold({ kind: 'buyer', lot }) : this.#hammer(lot, undefined)
       case 'pass':
-        return this.#end(lot, (terms) => passLot(http, id, terms)).catch((error: unknown) => {
+        return this.#end(lot, (terms) => apiOf(http).passLot({ id, body: terms })).catch((error: unknown) => {
           if (!(error instanceof ProblemError) || error.problem.code !== 'bid_binding') throw error
           throw new InputError(t`The leading bid is binding. Press H to sell, or U to retract it.`)
         })
       case 'undo':
         return isEnded(lot) ? this.#reopen(lot) : this.#send(apiOf(http).retractBid({ id, body: { expect } }))
       case 'extend':
-        return this.#send(http.extend(id, { byMs: minuteMs, expect: { closesAt } }), price)
+        return this.#send(
+          apiOf(http).extendAuction({ id, body: { byMs: minuteMs, expect: { closesAt } } }),
+          price,
+        )
       case 'pause':
       case 'resume':
         return this.#send(http.manage(id, act), price)
@@ -346,9 +350,9 @@ export class Clerk {
     return { lot, surprise: t`Lot ${numberOf(lot)} opened with an absentee bid.` }
   }
 
-  async #bid(lot: AuctionView, bid: Parameters<typeof placeFloorBid>[2]): Promise<Outcome> {
+  async #bid(lot: AuctionView, bid: HttpRequestOf<'placeFloorBid'>): Promise<Outcome> {
     const { lot: next } = await this.#send(
-      placeFloorBid(this.#http, lot.id, { ...bid, ...pickMultiplier(lot) }),
+      apiOf(this.#http).placeFloorBid({ id: lot.id, body: { ...bid, ...pickMultiplier(lot) } }),
     )
     const isOutbid =
       next.format === 'english' && (next.price !== bid.amount || (lot.live === true && !needsPaddle(next)))
@@ -369,7 +373,9 @@ export class Clerk {
   async #sell(lot: AuctionView, paddle: number | undefined, belowReserve: boolean): Promise<Outcome> {
     const sale = { belowReserve, ...(paddle !== undefined && { paddle }) }
     try {
-      return await this.#end(lot, (terms) => hammerLot(this.#http, lot.id, { ...terms, ...sale }))
+      return await this.#end(lot, (terms) =>
+        apiOf(this.#http).hammerLot({ id: lot.id, body: { ...terms, ...sale } }),
+      )
     } catch (error) {
       if (!(error instanceof ProblemError) || error.problem.code !== 'not_admitted') throw error
       await this.#hold({ kind: 'buyer', lot })
@@ -380,7 +386,7 @@ export class Clerk {
   /** Sells or passes a lot. While online bidders are reconnecting, the first attempt only warns. */
   async #end(
     { id, section, seq }: AuctionView,
-    request: (terms: NonNullable<Parameters<typeof passLot>[2]>) => Promise<AuctionView>,
+    request: (terms: HttpRequestOf<'passLot'>) => Promise<AuctionView>,
   ): Promise<Outcome> {
     const unlessReconnecting = this.#warnedFor !== id && !findSection(this.#rostrum.sale, section)?.roomOnly
     try {

@@ -9,8 +9,8 @@ import type { JSX } from 'preact'
 import { isBiddingOpen } from '../../../protocol/auctions/advance-bids.ts'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { asBidOn } from '../../../protocol/auctions/lot-prices.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { isEnded } from '../../core/index.ts'
-import { restartLot } from '../../core/live-sales.ts'
 import { Announcements } from '../auction/announcements.tsx'
 import { statusInWords } from '../auction/auction-card.ts'
 import { numberOf } from '../auction/sale-lots.ts'
@@ -92,7 +92,12 @@ function CurrentLot({
     const question = t`Start lot ${numberOf(lot)} again? Every bid since it opened is removed for good. Absentee bids stay.`
     if (!(await app.ask(question, t`Start the lot again`))) return
     try {
-      rostrum.learn(await restartLot(app.http, lot.id, { expect: { seq: lot.seq } }))
+      rostrum.learn(
+        await callRoute(app.http, 'POST /auctions/:id/restart', {
+          id: lot.id,
+          body: { expect: { seq: lot.seq } },
+        }),
+      )
     } catch (error) {
       app.say(explainRefusal(error), 'bad')
     }

@@ -211,7 +211,9 @@ function useHolder(saleId: SaleId, text: string, currency: string, isPaddle: boo
       if (!/^[1-9]\d{0,6}$/.test(text)) return undefined
       await new Promise((resolve) => setTimeout(resolve, lookupDelayMs))
       if (latest.current !== text) return undefined
-      const [holder] = (await http.paddles(saleId, { after: Number(text) - 1, limit: 1 })).paddles
+      const [holder] = (
+        await apiOf(http).listPaddles({ id: saleId, query: { after: Number(text) - 1, limit: 1 } })
+      ).paddles
       return { text, holder: holder?.paddle === Number(text) ? holder : undefined }
     },
     [text],

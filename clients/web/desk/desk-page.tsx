@@ -24,6 +24,7 @@ import { PaperResults } from './paper-results.tsx'
 import { type ResultsProps, useResults } from './use-results.ts'
 import { WrittenBids } from './written-bids.tsx'
 import './desk.css'
+import { callRoute } from '../../core/api/call.ts'
 import { useLive } from '../base/ui/use-live.ts'
 import { SaleScope } from '../staff/sale-scope.tsx'
 
@@ -33,7 +34,10 @@ export function DeskPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
   const rostrum = useRostrum(saleId)
   const sale = rostrum.sale
   // Only the sale's staff may read its paddles, so this request checks access.
-  const access = useLive((http) => http.paddles(saleId, { limit: 1 }), [saleId])
+  const access = useLive(
+    (http) => callRoute(http, 'GET /sales/:id/paddles', { id: saleId, query: { limit: 1 } }),
+    [saleId],
+  )
   const isOtherJob = sale?.permissions?.includes('desk.read') === false
   const jobRefusal = isOtherJob && t`That page is not part of your job in this sale. Ask its manager.`
   const refusal =

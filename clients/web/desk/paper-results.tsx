@@ -2,7 +2,7 @@
 import type { JSX } from 'preact'
 import { pickMultiplier } from '../../../protocol/auctions/multiplier.ts'
 import type { HttpRequestOf } from '../../../protocol/http/http-bodies.ts'
-import { enterPaperResult } from '../../core/live-sales.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { numberOf } from '../auction/sale-lots.ts'
 import { shortBidMoney } from '../base/bid-money.ts'
 import { t } from '../base/text.ts'
@@ -35,7 +35,10 @@ export function PaperResults({ sale, rostrum, results }: ResultsProps): JSX.Elem
       try {
         // The override stays in `result`, so that a further question does not bring this one back.
         const sold = await endOrAsk(app.ask, (override) =>
-          enterPaperResult(app.http, lot.id, Object.assign(result, override)),
+          callRoute(app.http, 'POST /auctions/:id/paper-result', {
+            id: lot.id,
+            body: Object.assign(result, override),
+          }),
         )
         if (sold === undefined) return undefined
         rostrum.learn(sold)

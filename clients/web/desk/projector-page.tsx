@@ -8,7 +8,6 @@ import type { ProgressBody } from '../../../protocol/office/billing/giving.ts'
 import { isCalledOff } from '../../../protocol/sales/called-off.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { callRoute } from '../../core/api/call.ts'
-import { getGiving, getPapers, getProgress } from '../../core/billing/giving.ts'
 import { maySell } from '../base/identity.ts'
 import { shortMoney } from '../base/money-text.ts'
 import { organisation } from '../base/organisation.ts'
@@ -43,12 +42,12 @@ export function ProjectorPage({ saleId }: { readonly saleId: SaleId }): JSX.Elem
 
 function TotalsScreen({ saleId }: { readonly saleId: SaleId }): JSX.Element {
   const { identity } = useApp()
-  const progress = useLive((http) => getProgress(http, saleId), [saleId])
+  const progress = useLive((http) => apiOf(http).showProgress({ id: saleId }), [saleId])
   const isStale = useLasting(!progress.isLive)
   const sale = useLive((http) => http.sale(saleId), [saleId]).data
   // The projector's laptop may use `localhost`. Staff can ask for the address that phones reach.
   const papers = useLive(
-    async (http) => (maySell(identity) ? getPapers(http, saleId) : undefined),
+    async (http) => (maySell(identity) ? apiOf(http).showPapers({ id: saleId }) : undefined),
     [saleId],
   ).data
   const url = papers?.url ?? `${houseUrlOf(location.href)}/${hashOf({ page: 'sale', id: saleId })}`
@@ -95,7 +94,7 @@ function inviteToScan(takesBids: boolean, takesGifts: boolean): string {
 
 /** The code to scan, with what guests can still do there. */
 function Invitation({ saleId, sale, progress, url }: InvitationProps): JSX.Element {
-  const giving = useLive((http) => getGiving(http, saleId), [saleId]).data
+  const giving = useLive((http) => apiOf(http).showGiving({ id: saleId }), [saleId]).data
   const summary = useLive(
     async (http) =>
       sale?.calledOff && (await callRoute(http, 'GET /sales/:id/index', { id: saleId })).summary,

@@ -7,6 +7,7 @@
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../protocol/ids.ts'
 import type { PaddleBody, PaddlesBody } from '../../../protocol/sales/sale-answers.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { allPages } from '../base/all-pages.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
@@ -21,7 +22,9 @@ export function WaitingPaddles({ saleId }: { readonly saleId: SaleId }): JSX.Ele
   const { http } = useApp()
   const { data: waiting = [], error } = useLive(
     async (http) => {
-      const pages = await allPages<number, PaddlesBody>((query) => http.paddles(saleId, query))
+      const pages = await allPages<number, PaddlesBody>((query) =>
+        callRoute(http, 'GET /sales/:id/paddles', { id: saleId, query }),
+      )
       return pages.flatMap(({ paddles }) => paddles).filter(({ status }) => status === 'waiting')
     },
     [saleId],
@@ -29,7 +32,7 @@ export function WaitingPaddles({ saleId }: { readonly saleId: SaleId }): JSX.Ele
 
   const decide =
     (bidderId: PaddleBody['bidderId'], status: 'approved' | 'refused') => async (): Promise<void> => {
-      await http.admitBidder(saleId, { bidderId, status })
+      await callRoute(http, 'POST /sales/:id/paddles', { id: saleId, body: { bidderId, status } })
     }
   if (waiting.length === 0 && error === undefined) return null
   return (

@@ -5,8 +5,8 @@ import type { JSX } from 'preact'
 import type { PricedLot } from '../../../protocol/auctions/lot-prices.ts'
 import { pickMultiplier } from '../../../protocol/auctions/multiplier.ts'
 import type { WrittenBid, WrittenBidsBody } from '../../../protocol/sales/live-sales.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { isEnded } from '../../core/index.ts'
-import { enterWrittenBid, listWrittenBids, withdrawWrittenBid } from '../../core/live-sales.ts'
 import { numberOf } from '../auction/sale-lots.ts'
 import { allPages } from '../base/all-pages.ts'
 import { shortBidMoney } from '../base/bid-money.ts'
@@ -31,7 +31,9 @@ export function WrittenBids({ sale, rostrum }: DeskProps): JSX.Element {
   const kind = useSignal<WrittenBid['kind']>('written')
   const bids = useLive(
     async (http) => {
-      const pages = await allPages<string, WrittenBidsBody>((query) => listWrittenBids(http, sale.id, query))
+      const pages = await allPages<string, WrittenBidsBody>((query) =>
+        callRoute(http, 'GET /sales/:id/written-bids', { id: sale.id, query }),
+      )
       return pages.flatMap((page) => page.bids)
     },
     [sale.id],
@@ -43,7 +45,7 @@ export function WrittenBids({ sale, rostrum }: DeskProps): JSX.Element {
     if (amount === null && kind.value === 'written') throw new FieldError('amount', t`Enter an amount.`)
     const bid = { paddle, kind: kind.value, ...(amount !== null && { amount, ...pickMultiplier(lot) }) }
     try {
-      await enterWrittenBid(http, lot.id, bid)
+      await callRoute(http, 'POST /auctions/:id/written-bid', { id: lot.id, body: bid })
     } catch (error) {
       if (isRefusal(error, 'state_changed'))
         throw new FieldError(
@@ -57,7 +59,10 @@ export function WrittenBids({ sale, rostrum }: DeskProps): JSX.Element {
       if (!isRefusal(error, 'would_lower')) throw error
       const question = t`Paddle ${paddle} already has a higher bid on lot ${number}. Replace it?`
       if (!(await app.ask(askAboutBid(bid, lot, question), t`Replace the bid`))) return undefined
-      await enterWrittenBid(http, lot.id, { ...bid, mayLower: true })
+      await callRoute(http, 'POST /auctions/:id/written-bid', {
+        id: lot.id,
+        body: { ...bid, mayLower: true },
+      })
     }
     return t`Entered for lot ${number}, paddle ${paddle}.`
   }
@@ -113,7 +118,10 @@ function BidList({
     const { auctionId, lot, paddle } = bid
     const question = t`Withdraw the bid of paddle ${paddle} on lot ${lot}?`
     if (!(await app.ask(askAboutBid(bid, findPricing(bid), question), t`Withdraw`))) return
-    await withdrawWrittenBid(app.http, auctionId, paddle).catch((error: unknown) => {
+    await callRoute(app.http, 'POST /auctions/:id/withdraw-written-bid', {
+      id: auctionId,
+      body: { paddle },
+    }).catch((error: unknown) => {
       if (!isRefusal(error, 'state_changed')) throw error
       throw new InputError(
         t`This bid has already been placed. To take it back, use “Remove bids…” on the lot.`,

@@ -2,7 +2,7 @@
 
 import { signal } from '@preact/signals'
 import type { GivingBody, PledgeBody } from '../../../protocol/office/billing/giving.ts'
-import { getGiving, listDonations, listItemOrders } from '../../core/billing/giving.ts'
+import { callRoute } from '../../core/api/call.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import type { LotApp } from '../base/app.ts'
 import { ifMissing } from '../base/buyer-panels.ts'
@@ -10,7 +10,7 @@ import { followLive } from '../base/follow-live.ts'
 import { type Share, share } from '../base/shared.ts'
 
 const readGiving = async (http: HouseHttp, saleId: string): Promise<GivingBody | null> =>
-  (await getGiving(http, saleId).catch(ifMissing)) ?? null
+  (await callRoute(http, 'GET /sales/:id/giving', { id: saleId }).catch(ifMissing)) ?? null
 
 async function readPledges(
   http: HouseHttp,
@@ -23,8 +23,10 @@ async function readPledges(
 
   const own = { bidderId: identity.id }
   const [{ donations }, items] = await Promise.all([
-    listDonations(http, saleId, own),
-    giving.items.length > 0 ? listItemOrders(http, saleId, own) : undefined,
+    callRoute(http, 'GET /sales/:id/donations', { id: saleId, query: own }),
+    giving.items.length > 0
+      ? callRoute(http, 'GET /sales/:id/item-orders', { id: saleId, query: own })
+      : undefined,
   ])
   return [...donations, ...(items?.orders ?? [])].filter(({ status }) => status !== 'cancelled')
 }

@@ -4,7 +4,7 @@ import type { JSX } from 'preact'
 import type { RequestId } from '../../../protocol/ids.ts'
 import type { AppealBody, GivingBody, PledgeMadeBody } from '../../../protocol/office/billing/giving.ts'
 import { billOf, noCharges } from '../../../protocol/sales/charges.ts'
-import { donate, orderItem } from '../../core/billing/giving.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { InputError } from '../base/errors.ts'
 import { money, plainAmount, shortMoney, typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
@@ -64,7 +64,12 @@ export function PledgeDialog({ saleId, giving, choice, onClose }: PledgeDialogPr
           amount: readRequiredAmount('amount', typed.value, currency),
           ...(appeal && { appealId: appeal.id }),
         },
-        (request, key) => donate(app.http, saleId, request, key),
+        (request, key) =>
+          callRoute(app.http, 'POST /sales/:id/donations', {
+            id: saleId,
+            body: request,
+            idempotencyKey: key,
+          }),
       )
     return (
       <Dialog title={appeal?.title ?? t`Make a donation`} onClose={onClose}>
@@ -92,7 +97,9 @@ export function PledgeDialog({ saleId, giving, choice, onClose }: PledgeDialogPr
     const quantity = readQuantity('quantity', typed.value)
     if (left !== undefined && quantity > left)
       throw new FieldError('quantity', left === 0 ? t`Sold out` : t`${left} left`)
-    await pledge({ itemId, quantity, price }, (request, key) => orderItem(app.http, saleId, request, key))
+    await pledge({ itemId, quantity, price }, (request, key) =>
+      callRoute(app.http, 'POST /sales/:id/item-orders', { id: saleId, body: request, idempotencyKey: key }),
+    )
   }
   const each = money(price, currency)
   return (

@@ -5,8 +5,7 @@ import type { JSX } from 'preact'
 import type { InvoicesBody } from '../../../protocol/office/billing/invoices.ts'
 import { type PayerInvoice, toPayerView } from '../../../protocol/office/billing/payer-view.ts'
 import type { PurchaseOffer } from '../../../protocol/office/billing/resale.ts'
-import { listBuyerInvoices } from '../../core/billing/invoices.ts'
-import { answerOffer, listBuyerOffers } from '../../core/billing/resale.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { allPages } from '../base/all-pages.ts'
 import { money } from '../base/money-text.ts'
 import { organisation } from '../base/organisation.ts'
@@ -30,9 +29,12 @@ export function InvoicesAndOffers({ buyerId }: { readonly buyerId: string }): JS
   const load = useLive(
     async (http) => {
       const [{ offers }, pages] = await Promise.all([
-        listBuyerOffers(http, buyerId),
+        callRoute(http, 'GET /buyers/:id/offers', { id: buyerId }),
         allPages<string, InvoicesBody>(({ after }) =>
-          listBuyerInvoices(http, buyerId, after ? { after } : { recent: recent.value }),
+          callRoute(http, 'GET /buyers/:id/invoices', {
+            id: buyerId,
+            query: after ? { after } : { recent: recent.value },
+          }),
         ),
       ])
       const invoices = pages
@@ -127,7 +129,9 @@ export function OfferPanel({ offer }: { readonly offer: PurchaseOffer }): JSX.El
       quantity={quantity}
       note={total !== price && t`The price is ${money(price, currency)} before charges and tax.`}
       confirmation={t`Purchase confirmed. Your invoice will appear on your account page.`}
-      send={async (accept) => (await answerOffer(http, id, accept)).status}
+      send={async (accept) =>
+        (await callRoute(http, 'POST /offers/:id/answer', { id, body: { accept } })).status
+      }
     />
   )
 }

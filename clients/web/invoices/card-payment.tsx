@@ -3,7 +3,7 @@ import type { JSX } from 'preact'
 import type { CardStatus } from '../../../protocol/office/billing/card-terms.ts'
 import type { CardPageBody } from '../../../protocol/office/billing/cards.ts'
 import type { PayerInvoice } from '../../../protocol/office/billing/payer-view.ts'
-import { openCardCheckout } from '../../core/billing/cards.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { ProblemError } from '../../core/index.ts'
 import { InputError } from '../base/errors.ts'
 import { hashOf } from '../base/route.ts'
@@ -82,7 +82,9 @@ export function PayByCardButton({
       class={`button button-primary button-${size}`}
       label={t`Pay by card`}
       about={number}
-      onPress={() => goToStripe(openCardCheckout(http, id, { returnTo }))}
+      onPress={() =>
+        goToStripe(callRoute(http, 'POST /invoices/:id/card-checkout', { id, body: { returnTo } }))
+      }
     />
   )
 }

@@ -2,8 +2,7 @@
 
 import type { JSX } from 'preact'
 import { type PayerInvoice, toPayerView } from '../../../protocol/office/billing/payer-view.ts'
-import { checkCardPayment, openCardCheckout } from '../../core/billing/cards.ts'
-import { getInvoice } from '../../core/billing/invoices.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { ifMissing } from '../base/buyer-panels.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
@@ -50,11 +49,15 @@ function Unavailable(): JSX.Element {
 }
 
 function OwnInvoice({ id }: { readonly id: string }): JSX.Element {
-  const load = useLive(async (http) => (await getInvoice(http, id).catch(ifMissing)) ?? null, [id])
+  const load = useLive(
+    async (http) => (await callRoute(http, 'GET /invoices/:id', { id }).catch(ifMissing)) ?? null,
+    [id],
+  )
   // A buyer who has just paid must not see the old balance while Stripe is being asked.
   const check = useSnapshot(async (http) => {
     // If Stripe does not respond, the server finds the payment later by itself.
-    if (isBackFromStripe()) await checkCardPayment(http, id).catch(() => undefined)
+    if (isBackFromStripe())
+      await callRoute(http, 'POST /invoices/:id/card-check', { id }).catch(() => undefined)
     return true
   })
   return (
@@ -113,7 +116,12 @@ function HowToPay({ invoice }: { readonly invoice: PayerInvoice }): JSX.Element 
     ? t`Pay at the checkout desk, or ask the organisers how to pay.`
     : t`Ask the seller how to pay.`
   const payPart = (amount: number) =>
-    goToStripe(openCardCheckout(http, id, { amount, returnTo: buildReturnAddress(id) }))
+    goToStripe(
+      callRoute(http, 'POST /invoices/:id/card-checkout', {
+        id,
+        body: { amount, returnTo: buildReturnAddress(id) },
+      }),
+    )
   return (
     <section class="stack" aria-label={t`How to pay`}>
       <h2>{t`How to pay`}</h2>

@@ -7,7 +7,6 @@ import { toPayerView } from '../../../protocol/office/billing/payer-view.ts'
 import type { BillBody } from '../../../protocol/office/door.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { callRoute } from '../../core/api/call.ts'
-import { openCardCheckout } from '../../core/billing/cards.ts'
 import { listInvoices } from '../../core/billing/invoices.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import { InputError } from '../base/errors.ts'
@@ -103,10 +102,13 @@ export function Payment({ bill, isSingleItem, offersInvoice }: PaymentProps): JS
       : invoiceBill(app.http, bill, coversFee.value))
     if (invoiceId !== undefined)
       await goToStripe(
-        openCardCheckout(app.http, invoiceId, {
-          returnTo: buildReturnAddress(invoiceId),
-          wholeBill: true,
-          ...(amount && { amount }),
+        callRoute(app.http, 'POST /invoices/:id/card-checkout', {
+          id: invoiceId,
+          body: {
+            returnTo: buildReturnAddress(invoiceId),
+            wholeBill: true,
+            ...(amount && { amount }),
+          },
         }),
       )
   }

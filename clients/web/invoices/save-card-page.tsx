@@ -4,7 +4,6 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../protocol/ids.ts'
 import type { PaddleBody, SaleBody } from '../../../protocol/sales/sale-answers.ts'
-import { checkSavedCard, openCardSetup } from '../../core/billing/cards.ts'
 import { ProblemError } from '../../core/index.ts'
 import { paddleLine } from '../auction/paddle-words.ts'
 import { InputError } from '../base/errors.ts'
@@ -19,6 +18,7 @@ import { useTitle } from '../base/ui/use-title.ts'
 import { goToStripe } from './card-payment.tsx'
 import { describeSavedCard } from './words.ts'
 import './invoices.css'
+import { callRoute } from '../../core/api/call.ts'
 
 export function SaveCardPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
   useTitle(t`Your card`)
@@ -32,7 +32,9 @@ export function SaveCardPage({ saleId }: { readonly saleId: SaleId }): JSX.Eleme
 
 function SavedCard({ saleId }: { readonly saleId: SaleId }): JSX.Element {
   // The bidder may just have come back from Stripe. If this fails, the server finds the card later by itself.
-  const check = useSnapshot((http) => Promise.allSettled([checkSavedCard(http, saleId)]))
+  const check = useSnapshot((http) =>
+    Promise.allSettled([callRoute(http, 'POST /sales/:id/card-check', { id: saleId })]),
+  )
   const load = useLive(async (http) => {
     const [sale, paddle, { cards, organisation }] = await Promise.all([
       http.sale(saleId),
@@ -81,7 +83,9 @@ function Consent({ sale: { id, title }, paddle, payee }: ConsentProps): JSX.Elem
   async function openStripe(): Promise<void> {
     if (!agrees.value) throw new InputError(t`Tick the box to agree first.`)
     await http.enterSale(id)
-    await goToStripe(openCardSetup(http, id, { returnTo: hashOf({ page: 'card', id }) }))
+    await goToStripe(
+      callRoute(http, 'POST /sales/:id/card-setup', { id, body: { returnTo: hashOf({ page: 'card', id }) } }),
+    )
   }
   const form = (
     <Form submit={t`Continue to Stripe`} onSubmit={openStripe}>

@@ -12,7 +12,6 @@ import type { PurchaseRecord, PurchaseRecordsBody } from '../../../protocol/offi
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { callRoute } from '../../core/api/call.ts'
 import { listInvoices } from '../../core/billing/invoices.ts'
-import { listBuyerOffers } from '../../core/billing/resale.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import type { StandingLine } from '../auction/standing.ts'
 import { allPages } from '../base/all-pages.ts'
@@ -53,7 +52,7 @@ function OwnPurchase({ auction, you, identity, onStanding }: LotPurchaseProps): 
   const { data } = useLive(async (http) => {
     const [purchases, { offers }] = await Promise.all([
       readOwnPurchases(http, identity.id, auction.id),
-      listBuyerOffers(http, identity.id),
+      callRoute(http, 'GET /buyers/:id/offers', { id: identity.id }),
     ])
     // Listing the invoices of a standalone auction issues them.
     const needsInvoice =

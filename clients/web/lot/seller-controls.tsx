@@ -6,6 +6,7 @@ import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { Permission } from '../../../protocol/http/permissions.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { isEnded } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
 import { messageOf } from '../base/errors.ts'
@@ -39,7 +40,9 @@ async function extendOnce(
   { closesAt, id }: AuctionView,
   sendOnce: SendOnce,
 ): Promise<AuctionView | undefined> {
-  const extended = await sendOnce({ id }, (key) => app.http.extend(id, { byMs: extendByMs }, key))
+  const extended = await sendOnce({ id }, (key) =>
+    callRoute(app.http, 'POST /auctions/:id/extend', { id, body: { byMs: extendByMs }, idempotencyKey: key }),
+  )
   if (extended.closesAt > closesAt) return extended
   app.say(t`Your earlier press had already added five minutes. Press again to add five more.`, 'plain')
   return undefined

@@ -1,5 +1,6 @@
 /** Tells staff that this server has no effect outside, and lets an operator make it the real deployment. */
 import type { JSX } from 'preact'
+import { apiOf } from '../../core/api/index.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton } from '../base/ui/form.tsx'
@@ -31,7 +32,7 @@ export function DrillNotice({ isReplaced }: DrillProps): JSX.Element {
   const { action, advice, effect, question, title } = isReplaced ? ofReplaced : ofCopy
   async function end(): Promise<void> {
     if (!(await app.ask(question, action))) return
-    await app.http.endDrill()
+    await apiOf(app.http).endDrill()
     app.say(t`Drill mode has ended.`, 'good')
   }
   return (

@@ -14,6 +14,7 @@ import { Checkbox, TextField } from '../base/ui/form.tsx'
 import { SelectField } from '../base/ui/select-field.tsx'
 import { useTitle } from '../base/ui/use-title.ts'
 import './operations.css'
+import { apiOf } from '../../core/api/index.ts'
 import { useLive } from '../base/ui/use-live.ts'
 
 const tailLines = 200
@@ -34,7 +35,8 @@ export function LogsPage(): JSX.Element {
   const filter = readFilter(new URLSearchParams(location.hash.split('?')[1]))
   const isLive = useSignal(true)
   const { data: tail, error } = useLive(
-    async (http) => (isLive.value ? http.logLines({ ...filter, limit: tailLines }) : undefined),
+    async (http) =>
+      isLive.value ? apiOf(http).searchLogs({ query: { ...filter, limit: tailLines } }) : undefined,
     [isLive.value],
   )
   // The last lines stay while the tail is paused.

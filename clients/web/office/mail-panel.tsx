@@ -24,7 +24,7 @@ import { tGuests } from '../staff/house-words.ts'
 type Failure = MailStatus['failures'][number]
 
 export function MailPanel(): JSX.Element {
-  const status = useLive((http) => http.mailStatus())
+  const status = useLive((http) => apiOf(http).showMail())
   return (
     <Panel title={t`E-mail delivery`}>
       <Loaded from={status}>
@@ -75,7 +75,9 @@ function TestForm(): JSX.Element {
   const { http } = useApp()
   const to = useSignal('')
   async function send(): Promise<string> {
-    const { sent, reason = '' } = await http.sendTestMail({ to: to.value, language }).catch(blameField)
+    const { sent, reason = '' } = await apiOf(http)
+      .sendTestMail({ body: { to: to.value, language } })
+      .catch(blameField)
     if (!sent) throw new InputError(t`The message was not sent: ${reason}`)
     return t`The mail server accepted the message. Check the inbox and the spam folder.`
   }

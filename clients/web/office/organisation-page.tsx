@@ -1,6 +1,7 @@
 /** The Organisation page: name and look, time zone, invoice details, required contact details, and the state of e-mail. */
 import type { JSX } from 'preact'
 import type { HouseSettings } from '../../../protocol/http/http-answers.ts'
+import { apiOf } from '../../core/api/index.ts'
 import { isCharity } from '../base/organisation.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
@@ -13,7 +14,7 @@ import { MailPanel } from './mail-panel.tsx'
 import { LookFields, SiteFields, useSite } from './site/site-fields.tsx'
 
 export function OrganisationPage(): JSX.Element {
-  const house = useLive((http) => http.house())
+  const house = useLive((http) => apiOf(http).showHouse())
   return (
     <>
       <PageHead title={t`Organisation`} />

@@ -9,6 +9,7 @@ import { useApp } from '../base/ui/app-context.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { momentInWords } from '../base/words.ts'
 import './operations.css'
+import { apiOf } from '../../core/api/index.ts'
 import { useLive } from '../base/ui/use-live.ts'
 import { ReportDownload } from './report-download.tsx'
 
@@ -24,7 +25,7 @@ const stateWords = {
 
 export function ReportsPage(): JSX.Element {
   const { session } = useApp()
-  const { data, error } = useLive((http) => http.reportRuns())
+  const { data, error } = useLive((http) => apiOf(http).listReportRuns())
   useTitle(t`Reports`)
   const empty = data?.runs.length === 0 && t`No report has run since this server started.`
   return (

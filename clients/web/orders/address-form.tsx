@@ -3,8 +3,7 @@ import type { JSX } from 'preact'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
-import { buildPath } from '../../core/api/call.ts'
-import { markOrders } from '../../core/billing/orders.ts'
+import { buildPath, callRoute } from '../../core/api/call.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Form } from '../base/ui/form.tsx'
@@ -41,7 +40,9 @@ export function AddressForm({
   const { addressVersion = '', buyerId, buyerName = buyerId } = first
 
   async function confirm(): Promise<void> {
-    await markOrders(http, { orderIds: orders.map(({ id }) => id), status: 'packed', addressVersion })
+    await callRoute(http, 'POST /after-sale/mark', {
+      body: { orderIds: orders.map(({ id }) => id), status: 'packed', addressVersion },
+    })
     onDone?.()
   }
 

@@ -17,6 +17,7 @@ import { FailButton, MarkForm, markLabels, maySendAgain, type OrderActionProps }
 import { describeDestination, orderInWords } from './order-steps.ts'
 import { ReleaseButton } from './release-button.tsx'
 import './orders.css'
+import { callRoute } from '../../core/api/call.ts'
 
 const cardTexts = {
   pending: t`The payment provider has not confirmed the payment yet.`,
@@ -141,7 +142,7 @@ function RetryButton({ order, onDone }: OrderActionProps): JSX.Element {
     // A retry can start a refund.
     const about = { person: order.buyerName ?? order.buyerId, amount: money(order.total, order.currency) }
     if (!(await app.ask({ ...about, text: explainWait(order) }, t`Retry`))) return
-    await app.http.retryOrder(order.id)
+    await callRoute(app.http, 'POST /after-sale/orders/:id/retry', { id: order.id })
     onDone?.()
   }
   return <ActionButton label={t`Retry`} onPress={retry} />

@@ -4,7 +4,7 @@ import type { JSX } from 'preact'
 import type { SaleOrderBody } from '../../../protocol/office/after-sale.ts'
 import { type PaymentMethod, paymentMethods } from '../../../protocol/office/billing/invoice-terms.ts'
 import { type AwaitedMark, hasEvent } from '../../../protocol/office/order-marks.ts'
-import { markOrder } from '../../core/billing/orders.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
@@ -35,7 +35,10 @@ function SendAgainButton({ order, onDone }: OrderActionProps): JSX.Element {
   async function sendAgain(): Promise<void> {
     // A dialog is a second step already.
     if (onDone === undefined && !(await app.ask(t`Is the order back in stock?`, t`Send again`))) return
-    await markOrder(app.http, order.id, { status: 'returned', sendAgain: true })
+    await callRoute(app.http, 'POST /after-sale/orders/:id/mark', {
+      id: order.id,
+      body: { status: 'returned', sendAgain: true },
+    })
     onDone?.()
   }
   return <ActionButton label={t`Send again`} onPress={sendAgain} />
@@ -66,11 +69,14 @@ export function MarkForm({ order, mark, onDone }: OrderActionProps & Pick<Awaite
     if (asks && !(await app.ask(questions[mark], markLabels[mark]))) return
 
     const trackingNumber = tracking.value.trim()
-    await markOrder(app.http, order.id, {
-      status: mark,
-      ...((mark === 'paid' || mark === 'refunded') && { expectedAmount }),
-      ...(mark === 'paid' && { method: method.value }),
-      ...(trackingNumber && { trackingNumber }),
+    await callRoute(app.http, 'POST /after-sale/orders/:id/mark', {
+      id: order.id,
+      body: {
+        status: mark,
+        ...((mark === 'paid' || mark === 'refunded') && { expectedAmount }),
+        ...(mark === 'paid' && { method: method.value }),
+        ...(trackingNumber && { trackingNumber }),
+      },
     })
     onDone?.()
   }
@@ -119,11 +125,14 @@ export function FailButton({
     failing.value = undefined
   }
   async function fail(): Promise<void> {
-    await markOrder(app.http, order.id, {
-      status: 'failed',
-      step,
-      reason: reason.value.trim(),
-      ...(offersRepeat && sendAgain.value && { sendAgain: true }),
+    await callRoute(app.http, 'POST /after-sale/orders/:id/mark', {
+      id: order.id,
+      body: {
+        status: 'failed',
+        step,
+        reason: reason.value.trim(),
+        ...(offersRepeat && sendAgain.value && { sendAgain: true }),
+      },
     })
     onDone?.()
   }

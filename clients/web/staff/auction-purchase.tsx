@@ -3,7 +3,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { PurchaseRecord } from '../../../protocol/office/billing/purchases.ts'
-import { correctPurchase, voidPurchase } from '../../core/billing/resale.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
@@ -37,8 +37,12 @@ export function AuctionPurchaseDialog({ purchase, onClose }: AuctionPurchaseProp
     const reason = requireReason(why)
     await sendOnce({ amount, reason }, (key) =>
       amount === undefined
-        ? voidPurchase(app.http, id, reason, key)
-        : correctPurchase(app.http, id, { price: amount, reason, reinvoice: true }, key),
+        ? callRoute(app.http, 'POST /purchases/:id/void', { id, body: { reason }, idempotencyKey: key })
+        : callRoute(app.http, 'POST /purchases/:id/correction', {
+            id,
+            body: { price: amount, reason, reinvoice: true },
+            idempotencyKey: key,
+          }),
     )
     app.say(t`Saved.`, 'good')
     onClose()

@@ -5,6 +5,7 @@ import type { CatalogueBody, CatalogueEntry } from '../../../protocol/sales/cata
 import type { LotsBody, SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { hasAuctioneer } from '../../../protocol/sales/sale-kinds.ts'
 import { otherLots } from '../../../protocol/sales/sale-modes.ts'
+import { callRoute } from '../../core/api/call.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import { numberOf } from '../auction/sale-lots.ts'
 import { findSection } from '../auction/sale-words.ts'
@@ -32,7 +33,7 @@ export interface CatalogueStart extends Omit<Catalogue, 'lots'> {
 
 export const loadTerms = (http: HouseHttp, id: SaleId, count?: number): Promise<readonly CatalogueBody[]> =>
   readLotPages<CatalogueBody>(
-    (query) => http.catalogue(id, query),
+    (query) => callRoute(http, 'GET /sales/:id/catalogue', { id, query }),
     ({ lot }) => lot,
     count,
   )

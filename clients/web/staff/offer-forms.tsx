@@ -1,4 +1,5 @@
 /** The forms that find a new buyer for a lot: the underbidder, anyone after the sale, or a new auction. */
+
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
 import { computeLotTotal } from '../../../protocol/auctions/multiplier.ts'
@@ -6,8 +7,9 @@ import type {
   BelowReserveLot,
   NoSecondChance,
   OfferRequest,
+  SecondChanceBody,
 } from '../../../protocol/office/billing/resale.ts'
-import { findSecondChance, makeOffer, relistAuction } from '../../core/billing/resale.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { bidMoney } from '../base/bid-money.ts'
 import { money, typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
@@ -93,9 +95,9 @@ function OfferForm({ auctionId, readOffer, onDone, children }: OfferFormProps): 
       ...readOffer(),
       ...(hasAgreed.value ? { accepted: true } : { expiresInMs: readHours(hours) }),
     }
-    const offer = await sendOnce(request, (key) => makeOffer(app.http, auctionId, request, key)).catch(
-      explainOfferFailure,
-    )
+    const offer = await sendOnce(request, (key) =>
+      callRoute(app.http, 'POST /auctions/:id/offers', { id: auctionId, body: request, idempotencyKey: key }),
+    ).catch(explainOfferFailure)
     const name = offer.name ?? offer.bidderId
     const total = money(offer.total, offer.currency)
     app.say(
@@ -132,11 +134,13 @@ interface SecondChanceProps {
   readonly onDone: () => void
 }
 
-type Underbid = Exclude<Awaited<ReturnType<typeof findSecondChance>>, { readonly none: unknown }>
+type Underbid = Exclude<SecondChanceBody, { readonly none: unknown }>
 
 export function SecondChanceForm(props: SecondChanceProps): JSX.Element {
   const { http } = useApp()
-  const replay = useSnapshot(() => findSecondChance(http, props.purchase.id))
+  const replay = useSnapshot(() =>
+    callRoute(http, 'GET /purchases/:id/second-chance', { id: props.purchase.id }),
+  )
   return (
     <Loaded from={replay}>
       {(found) =>
@@ -275,7 +279,13 @@ export function RelistForm({
       durationMs: readHours(hours),
       ...(replaces !== undefined && { replaces }),
     }
-    const relisted = await sendOnce(request, (key) => relistAuction(app.http, lot.view.id, request, key))
+    const relisted = await sendOnce(request, (key) =>
+      callRoute(app.http, 'POST /auctions/:id/relist', {
+        id: lot.view.id,
+        body: request,
+        idempotencyKey: key,
+      }),
+    )
     app.say(t`Relisted as lot ${relisted.lot ?? relisted.auctionId}.`, 'good')
     onDone()
   }

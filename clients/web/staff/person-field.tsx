@@ -29,7 +29,7 @@ export const findBuyers: FindCandidates = async (http, q) =>
 
 /** For operators. */
 export const findStaff: FindCandidates = async (http, typed) =>
-  (await http.staff()).staff.filter(matchPerson(typed))
+  (await apiOf(http).listStaff()).staff.filter(matchPerson(typed))
 
 /** Names the person whom a dry run matched. */
 export const nameMatch = ({ id, name }: MatchedPerson): string => name ?? decodeUserId(id)

@@ -4,8 +4,8 @@ import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { reasonLengthMax } from '../../../protocol/limits.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { isEnded } from '../../core/index.ts'
-import { removeBids, removeSaleBids } from '../../core/live-sales.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Dialog } from '../base/ui/dialog.tsx'
@@ -84,8 +84,13 @@ export function RemovalForm({ saleId, lot, bidders, onDone }: RemovalProps): JSX
     if (removal.bidderId === '') throw new FieldError('bidderId', t`Choose whose bids to remove.`)
     if (removal.reason === '') throw new FieldError('reason', t`Say why the bids are removed.`)
     try {
-      if (lot === undefined || isWholeSale.value) await removeSaleBids(app.http, saleId, removal)
-      else await removeBids(app.http, lot.id, { ...removal, expect: { seq: lot.seq } })
+      if (lot === undefined || isWholeSale.value)
+        await callRoute(app.http, 'POST /sales/:id/remove-bids', { id: saleId, body: removal })
+      else
+        await callRoute(app.http, 'POST /auctions/:id/remove-bids', {
+          id: lot.id,
+          body: { ...removal, expect: { seq: lot.seq } },
+        })
     } catch (error) {
       throw isRefusal(error, 'no_bid')
         ? new FieldError('bidderId', t`This person has no bids left on this lot.`)

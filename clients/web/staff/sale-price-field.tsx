@@ -1,6 +1,7 @@
 /** The price at which staff sell or offer a lot. It reads the lot's units and reserve itself, so that no form can leave them out. */
 import type { JSX } from 'preact'
 import type { AuctionId } from '../../../protocol/ids.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { LotPriceField, type LotPriceFieldProps } from '../base/ui/lot-price-field.tsx'
 import { useLive } from '../base/ui/use-live.ts'
 
@@ -14,7 +15,10 @@ interface SalePriceProps extends Omit<LotPriceFieldProps, 'lot' | 'reserve'> {
 
 export function SalePriceField({ auctionId, currency, quantity, ...field }: SalePriceProps): JSX.Element {
   const { data: terms } = useLive(
-    async (http) => (auctionId === undefined ? undefined : await http.auctionTerms(auctionId)),
+    async (http) =>
+      auctionId === undefined
+        ? undefined
+        : await callRoute(http, 'GET /auctions/:id/terms', { id: auctionId }),
     [auctionId],
   )
   // The server leaves the reserve out for staff who may not see it. In a reverse auction, it is the most to pay.

@@ -7,6 +7,7 @@ import { ActionButton, type Bound, FieldError, TextField } from '../base/ui/form
 import { readAmountField } from './typed-values.ts'
 import '../office/catalogue/catalogue.css'
 import '../office/settlement/settlement.css'
+import { callRoute } from '../../core/api/call.ts'
 import { useLive } from '../base/ui/use-live.ts'
 
 /** `false` leaves a figure out. */
@@ -100,7 +101,12 @@ export function HolderField(props: {
   const holder = useLive(
     async (http) => {
       if (!/^[1-9]\d{0,6}$/.test(text)) return { text }
-      const [found] = (await http.paddles(props.saleId, { after: Number(text) - 1, limit: 1 })).paddles
+      const [found] = (
+        await callRoute(http, 'GET /sales/:id/paddles', {
+          id: props.saleId,
+          query: { after: Number(text) - 1, limit: 1 },
+        })
+      ).paddles
       const name =
         found?.paddle === Number(text) ? (found.name ?? found.bidderId) : t`There is no paddle ${text}.`
       return { text, name }

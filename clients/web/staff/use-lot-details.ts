@@ -3,8 +3,8 @@ import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
 import type { DeskBody } from '../../../protocol/sales/live-sales.ts'
 import type { PaddlesBody } from '../../../protocol/sales/sale-answers.ts'
+import { callRoute } from '../../core/api/call.ts'
 import { ProblemError } from '../../core/index.ts'
-import { readDesk } from '../../core/live-sales.ts'
 import { type HistoryLine, listHistory, nameLeadingLine } from '../../core/lots/bid-history.ts'
 import { numberOf } from '../auction/sale-lots.ts'
 import { allPages } from '../base/all-pages.ts'
@@ -33,7 +33,7 @@ export async function readLotPaddles(
   lot: AuctionView,
 ): Promise<LotPaddle[]> {
   const pages = await allPages<number, PaddlesBody>((query) =>
-    http.paddles(saleId, { ...query, lot: numberOf(lot) }),
+    callRoute(http, 'GET /sales/:id/paddles', { id: saleId, query: { ...query, lot: numberOf(lot) } }),
   )
   return pages.flatMap(({ paddles }) => paddles)
 }
@@ -45,7 +45,9 @@ export async function findLeader(
   paddles: readonly LotPaddle[],
 ): Promise<Holder | undefined> {
   const named = paddles.filter(({ bidder }) => bidder === lot.highBidder)
-  return named.length > 1 ? (await readDesk(http, lot.id)).current : named[0]
+  return named.length > 1
+    ? (await callRoute(http, 'GET /auctions/:id/desk', { id: lot.id })).current
+    : named[0]
 }
 
 /** Leaves out a public name that two people have used. */
@@ -69,7 +71,7 @@ async function readDetails(http: App['http'], saleId: SaleId, lot: AuctionView):
   const hasBids = lot.price !== null
   const [desk, page, found] = await Promise.all([
     // The desk also works for staff who may not read these details.
-    readDesk(http, lot.id).catch((error: unknown) => {
+    callRoute(http, 'GET /auctions/:id/desk', { id: lot.id }).catch((error: unknown) => {
       if (error instanceof ProblemError && error.problem.status < 500) return undefined
       throw error
     }),

@@ -6,7 +6,7 @@
 
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { callRoute } from '../../core/api/call.ts'
-import { getInvoice, listBuyerInvoices } from '../../core/billing/invoices.ts'
+import { apiOf } from '../../core/api/index.ts'
 import type { LiveLoad, LotWatch } from '../../core/index.ts'
 import { shareMarks } from '../account/own-marks.ts'
 import { shareWatchList } from '../auction/account-watch-list.ts'
@@ -124,10 +124,11 @@ export class RoomGuest {
   async openInvoice(): Promise<void> {
     const { identity } = this.#app
     this.#leavePage()
-    const [invoice] = (await this.#show((http) => listBuyerInvoices(http, identity?.id ?? '', {}))).invoices
+    const [invoice] = (await this.#show((http) => apiOf(http).listBuyerInvoices({ id: identity?.id ?? '' })))
+      .invoices
     if (invoice === undefined) return
     this.#leavePage()
-    await this.#show((http) => getInvoice(http, invoice.id))
+    await this.#show((http) => apiOf(http).getInvoice({ id: invoice.id }))
   }
 
   /** Stands for `useLive`, and resolves with the first result. */

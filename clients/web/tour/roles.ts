@@ -98,7 +98,7 @@ export type FindPage = (operator: HouseHttp) => Promise<string> | string
 export async function goAsOperator(app: App, findPage: FindPage): Promise<boolean> {
   const hash = await askAsOperator(app, async (operator) => {
     // A page may need no request, and the token must be checked before it replaces Sam's.
-    await operator.house()
+    await callRoute(operator, 'GET /house')
     return await findPage(operator)
   })
   const token = readOperatorToken()

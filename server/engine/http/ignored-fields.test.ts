@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { Target } from '../../../clients/cli/target.ts'
+import { apiOf } from '../../../clients/core/api/index.ts'
 import { readHttpBody } from '../../../protocol/http/http-bodies.ts'
 import { TestHouse } from '../../testing/test-server.ts'
 
@@ -64,7 +65,7 @@ it('WIRE6 the command line warns of ignored fields', async () => {
   const output = { write: (text: string) => (stderr += text) }
   const io = { stdout: output, stderr: output, env: {}, signal: new AbortController().signal }
   const sale = { title: 'Clocks', comisión: 5 }
-  await new Target({ url: house.server.url }, io).http(house.operatorToken).createSale(sale)
+  await apiOf(new Target({ url: house.server.url }, io).http(house.operatorToken)).createSale({ body: sale })
   expect(stderr).toMatch(/^warning: .*: comisión\n$/)
 })
 

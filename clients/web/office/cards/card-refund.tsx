@@ -4,7 +4,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { invoiceTextLengthMax } from '../../../../protocol/office/billing/invoice-terms.ts'
 import type { InvoiceBody, PaymentBody } from '../../../../protocol/office/billing/invoices.ts'
-import { recordRefund } from '../../../core/billing/invoices.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { money, plainAmount } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -54,10 +54,12 @@ export function CardRefundDialog({ invoice, card, retake, onClose }: CardRefundP
       ...(why && { reason: why }),
     } as const
     await sendOnce(request, (key) =>
-      recordRefund(app.http, id, request, key).catch(async (error: unknown) => {
-        if (!isOutcomeUnknown(error)) await retake()
-        throw error
-      }),
+      apiOf(app.http)
+        .recordRefund({ id, body: request, idempotencyKey: key })
+        .catch(async (error: unknown) => {
+          if (!isOutcomeUnknown(error)) await retake()
+          throw error
+        }),
     )
     onClose()
   }

@@ -6,7 +6,7 @@ import { useRef } from 'preact/hooks'
 import { addCapped } from '../../../../protocol/money.ts'
 import type { ChargesBody } from '../../../../protocol/office/billing/cards.ts'
 import type { InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
-import { chargeAllInvoices, chargeInvoice } from '../../../core/billing/cards.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { listAllInvoices } from '../../../core/billing/invoices.ts'
 import { money } from '../../base/money-text.ts'
 import { hashOf } from '../../base/route.ts'
@@ -41,7 +41,7 @@ export function ChargeAllPanel({ saleId }: { readonly saleId: string }): JSX.Ele
   const { inCredit = [], withoutReceipt = [] } = result.value ?? {}
   async function chargeAll(): Promise<string | undefined> {
     if (!(await app.ask(askAboutAll(await listAllInvoices(app.http, saleId)), t`Charge`))) return undefined
-    result.value = await chargeAllInvoices(app.http, saleId)
+    result.value = await apiOf(app.http).chargeInvoices({ id: saleId })
     const { charged, failed, pending, skipped } = result.value
     return t`Charged: ${charged}. Waiting for the bank: ${pending}. Failed: ${failed}. Skipped: ${skipped}.`
   }
@@ -76,7 +76,7 @@ export function ChargeButton({ invoice }: { readonly invoice: InvoiceBody }): JS
     // The invoice can change behind the open question.
     if (dueNow.current > position.toAsk)
       return app.say(t`The amount just changed, so nothing was sent. Check it and tap again.`, 'bad')
-    const { outcome } = await chargeInvoice(app.http, id)
+    const { outcome } = await apiOf(app.http).chargeInvoice({ id })
     app.say(outcomeWords[outcome], outcome === 'charged' ? 'good' : outcome === 'pending' ? 'plain' : 'bad')
   }
   return (

@@ -3,8 +3,7 @@ import type { JSX } from 'preact'
 import { useEffect } from 'preact/hooks'
 import type { InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
 import { toPayerView } from '../../../../protocol/office/billing/payer-view.ts'
-import { checkCardPayment } from '../../../core/billing/cards.ts'
-import { getInvoice } from '../../../core/billing/invoices.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { sentenceFor } from '../../base/app.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -42,7 +41,7 @@ function useCardChecks(invoiceId: string, isAwaited: boolean): void {
       if (document.hidden || isChecking) return
       isChecking = true
       // The next check makes up for a failure. `sentenceFor` rethrows programming errors.
-      await checkCardPayment(http, invoiceId).catch(sentenceFor)
+      await apiOf(http).checkCardPayment({ id: invoiceId }).catch(sentenceFor)
       isChecking = false
     }
 
@@ -54,7 +53,7 @@ function useCardChecks(invoiceId: string, isAwaited: boolean): void {
 
 function PayCode({ first }: { readonly first: InvoiceBody }): JSX.Element {
   const { id, number } = first
-  const invoice = toPayerView(useLive((http) => getInvoice(http, id), [id]).data ?? first)
+  const invoice = toPayerView(useLive((http) => apiOf(http).getInvoice({ id }), [id]).data ?? first)
   useCardChecks(id, invoice.position.toAsk > 0)
   const { card, payUrl, position } = invoice
   return (

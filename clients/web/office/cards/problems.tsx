@@ -8,7 +8,6 @@ import {
 } from '../../../../protocol/office/billing/card-terms.ts'
 import type { PaymentProblemBody } from '../../../../protocol/office/billing/payment-problems.ts'
 import { listAllInvoices } from '../../../core/billing/invoices.ts'
-import { listPaymentProblems, resolvePaymentProblem } from '../../../core/billing/payment-problems.ts'
 import { money } from '../../base/money-text.ts'
 import { organisation } from '../../base/organisation.ts'
 import { hashOf } from '../../base/route.ts'
@@ -26,10 +25,11 @@ import { Table } from '../../staff/table.tsx'
 import { useSendOnce } from '../../staff/use-send-once.ts'
 import { describeAction, problemAdvice, problemWords } from './words.ts'
 import './problems.css'
+import { apiOf } from '../../../core/api/index.ts'
 import { useLive } from '../../base/ui/use-live.ts'
 
 function useProblems() {
-  return useLive((http) => listPaymentProblems(http))
+  return useLive((http) => apiOf(http).listPaymentProblems())
 }
 
 export function ProblemsNotice(): JSX.Element | null {
@@ -152,7 +152,9 @@ function ResolutionDialog({
       ...(action.value === 'apply' && invoiceId.value !== '' && { invoiceId: invoiceId.value }),
       ...(note.value.trim() !== '' && { note: note.value.trim() }),
     }
-    await sendOnce(request, (key) => resolvePaymentProblem(http, id, request, key))
+    await sendOnce(request, (key) =>
+      apiOf(http).resolvePaymentProblem({ id, body: request, idempotencyKey: key }),
+    )
     onClose()
   }
   return (

@@ -1,6 +1,7 @@
 /** Downloads a sale's catalogue in the layout that the import reads back. */
 import type { JSX } from 'preact'
 import type { PurchasesBody, SaleBody } from '../../../../protocol/sales/sale-answers.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { allPages } from '../../base/all-pages.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -18,7 +19,7 @@ export function Downloads({ sale: { id } }: { readonly sale: SaleBody }): JSX.El
     ])
     const sold = sale.draft
       ? []
-      : await allPages<string, PurchasesBody>((query) => app.http.purchases(id, query))
+      : await allPages<string, PurchasesBody>((query) => apiOf(app.http).listPurchases({ id, query }))
     const sheet = layOutLots(
       lots.map(({ view }) => view),
       {

@@ -8,6 +8,7 @@ import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
 import type { StaffTermsBody } from '../../../../protocol/sales/catalogue-answers.ts'
 import { lotOfId } from '../../../../protocol/sales/lots.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { newId } from '../../../core/index.ts'
 import type { App } from '../../base/app.ts'
 import { ifMissing } from '../../base/buyer-panels.ts'
@@ -84,7 +85,7 @@ interface StoredLot {
 }
 
 async function loadLot({ http }: App, id: AuctionId): Promise<StoredLot> {
-  const [terms, view] = await Promise.all([http.auctionTerms(id), http.auction(id)])
+  const [terms, view] = await Promise.all([apiOf(http).showTerms({ id }), http.auction(id)])
   return { terms, view }
 }
 

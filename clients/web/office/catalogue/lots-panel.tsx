@@ -138,7 +138,7 @@ function LotList({
   }
   async function remove({ terms }: Lot): Promise<void> {
     if (await app.ask(t`Delete lot ${terms.lot}? This cannot be undone.`, t`Delete`))
-      await app.http.deleteLot(sale.id, terms.lot)
+      await apiOf(app.http).deleteLot({ id: sale.id, lot: terms.lot })
   }
   function actions(lot: Lot): JSX.Element {
     const button = (label: string, press: (lot: Lot) => unknown): JSX.Element => (

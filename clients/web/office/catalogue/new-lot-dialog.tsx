@@ -22,6 +22,7 @@ import { putEntry, releasePictures, type UnsentLot } from './unsent/store.ts'
 import { StorageWarning, takeForEditing, UnsentList } from './unsent/unsent-list.tsx'
 import { loadDefaultZone, type SaleProps } from './with-catalogue.tsx'
 import './new-lot.css'
+import { apiOf } from '../../../core/api/index.ts'
 
 /** Holds the id of the entry that this tab was editing, in case the phone reloads the page behind its camera. */
 const openIdKey = 'martillo.open-lot'
@@ -104,7 +105,11 @@ export function UnsentNotice(): JSX.Element | null {
 /** Returns the entry's number once the sale has its lot there. A colleague's lot may have taken the number instead. */
 function useAddedNumber(entry: UnsentLot | undefined): string | undefined {
   const { data: terms } = useLive(
-    async (http) => entry && (await http.auctionTerms(lotIdOf(entry.saleId, entry.lot)).catch(ifMissing)),
+    async (http) =>
+      entry &&
+      (await apiOf(http)
+        .showTerms({ id: lotIdOf(entry.saleId, entry.lot) })
+        .catch(ifMissing)),
     [entry?.saleId, entry?.lot],
   )
   return terms?.lot === entry?.lot && terms?.title === entry?.title ? entry?.lot : undefined

@@ -4,7 +4,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { detailsOf } from '../../../../protocol/auctions/lot-details.ts'
 import { findSaleKind, findTraits, hasAuctioneer } from '../../../../protocol/sales/sale-kinds.ts'
-import { getGiving } from '../../../core/billing/giving.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { type HouseHttp, isEnded } from '../../../core/index.ts'
 import { chargesInWords } from '../../auction/bill-words.ts'
 import { InputError } from '../../base/errors.ts'
@@ -66,7 +66,7 @@ export function Schedule({ catalogue: { sale, lots }, zone }: ScheduleProps): JS
 
 /** Everything in the organiser's own words that bidders will read. A copy may still name the previous sale's days. */
 function SaleTexts({ sale }: Pick<Catalogue, 'sale'>): JSX.Element | null {
-  const giving = useLive((http) => getGiving(http, sale.id), [sale.id]).data
+  const giving = useLive((http) => apiOf(http).showGiving({ id: sale.id }), [sale.id]).data
   const offerings = giving ? [...giving.appeals, ...giving.items] : []
   // A long dialog opens at its title, so the texts that most often change come first.
   const names = ['collection', 'place', 'description', 'videoUrl', 'conditions'] as const
@@ -122,8 +122,11 @@ export function PublishDialog({
   async function publish(): Promise<void> {
     isPublishing.value = true
     try {
-      let current = await http.publishSale(sale.id, sale.draft ? { version: sale.version } : {})
-      while (current.unpublishedLots !== undefined) current = await http.publishSale(sale.id)
+      let current = await apiOf(http).publishSale({
+        id: sale.id,
+        body: sale.draft ? { version: sale.version } : {},
+      })
+      while (current.unpublishedLots !== undefined) current = await apiOf(http).publishSale({ id: sale.id })
       say(t`The sale is published.`, 'good')
       onClose()
     } catch (error) {

@@ -7,6 +7,7 @@ import type { HttpRequestOf } from '../../../../protocol/http/http-bodies.ts'
 import { noCharges } from '../../../../protocol/sales/charges.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { findSaleDefaults, findTraits, type SaleKind } from '../../../../protocol/sales/sale-kinds.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { InputError } from '../../base/errors.ts'
 import { isCharity, isSaleroom, organisation } from '../../base/organisation.ts'
 import { hashOf } from '../../base/route.ts'
@@ -94,7 +95,7 @@ export function NewSaleForm({ zone }: { readonly zone: string }): JSX.Element {
       draft: true,
       selfPaddlesFrom: newSale.selfPaddlesFrom,
     } as HttpRequestOf<'createSale'>
-    const { id } = await createOnce(body, (key) => app.http.createSale(body, key))
+    const { id } = await createOnce(body, (key) => apiOf(app.http).createSale({ body, idempotencyKey: key }))
     edits.clear()
     app.go(hashOf({ page: 'manage', id }))
   }
@@ -178,13 +179,15 @@ export function EditSaleForm({ sale: first, zone, hasBids, unsaved, onSaved }: E
         version: sale.version,
         ...readReason(reason.value, hasBids && needsReason(changes)),
       }
-      await app.http.editSale(sale.id, request).catch(async (error: unknown) => {
-        if (isEarlier && isRefusal(error, 'terms_locked')) throw refuseEarlierClose('closesAt')
-        if (isConflict(error)) stored.value = await app.http.sale(sale.id)
-        if (stored.value.version === sale.version) throw error
-        const names = Object.keys(findChanges(formatSale(sale, zone), formatSale(stored.value, zone)))
-        throw new InputError(describeConflict(names.map((name) => saleLabels[name as SaleText]).join(', ')))
-      })
+      await apiOf(app.http)
+        .editSale({ id: sale.id, body: request })
+        .catch(async (error: unknown) => {
+          if (isEarlier && isRefusal(error, 'terms_locked')) throw refuseEarlierClose('closesAt')
+          if (isConflict(error)) stored.value = await app.http.sale(sale.id)
+          if (stored.value.version === sale.version) throw error
+          const names = Object.keys(findChanges(formatSale(sale, zone), formatSale(stored.value, zone)))
+          throw new InputError(describeConflict(names.map((name) => saleLabels[name as SaleText]).join(', ')))
+        })
       app.say(t`Saved.`, 'good')
     }
     edits.clear()

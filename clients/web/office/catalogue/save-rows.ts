@@ -3,6 +3,7 @@
 import type { SaleId } from '../../../../protocol/ids.ts'
 import type { CatalogueEntry } from '../../../../protocol/sales/catalogue-answers.ts'
 import { lotsPerBatchMax } from '../../../../protocol/sales/lots.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { splitBatches } from '../../../core/batches.ts'
 import type { App } from '../../base/app.ts'
 import { t } from '../../base/text.ts'
@@ -58,7 +59,9 @@ export async function saveRows(
 
   const entries = ready.map(({ current: { lot, version }, patch }) => ({ ...patch, lot, version }))
   for (const lots of splitBatches(entries, lotsPerBatchMax)) {
-    const outcomes = (await app.http.batchLots(saleId, { lots, skipRefused: true, ...why })).lots
+    const outcomes = (
+      await apiOf(app.http).batchLots({ id: saleId, body: { lots, skipRefused: true, ...why } })
+    ).lots
     for (const [at, { row }] of ready.splice(0, lots.length).entries()) {
       const { outcome, code, detail } = outcomes[at] ?? { outcome: 'refused' }
       settle(

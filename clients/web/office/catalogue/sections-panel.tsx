@@ -5,6 +5,7 @@ import { titleLengthMax } from '../../../../protocol/limits.ts'
 import { lotsPerBatchMax } from '../../../../protocol/sales/lots.ts'
 import { hasAuctioneer } from '../../../../protocol/sales/sale-kinds.ts'
 import type { SectionBody } from '../../../../protocol/sales/sections.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { splitBatches } from '../../../core/batches.ts'
 import { findSection } from '../../auction/sale-words.ts'
 import type { App } from '../../base/app.ts'
@@ -53,10 +54,13 @@ export function SectionsPanel(props: SaleProps): JSX.Element {
       throw new InputError(t`This section still has lots on sale. Move them or close it first.`)
     if (!(await app.ask(t`Remove the section “${title}”? Its lots stay in the sale.`, t`Remove`))) return
     const others = sections.filter((one) => one.id !== id)
-    await app.http.editSale(sale.id, {
-      sections: others,
-      version: sale.version,
-      reason: t`A section was removed.`,
+    await apiOf(app.http).editSale({
+      id: sale.id,
+      body: {
+        sections: others,
+        version: sale.version,
+        reason: t`A section was removed.`,
+      },
     })
   }
   const actions = (section: SectionBody): JSX.Element => (
@@ -125,7 +129,7 @@ function SectionForm({ catalogue, zone, id, unsaved, retake, onClose }: FormProp
     const { sections: all = [], version } = sale
     const sections = old ? all.map((one) => (one === old ? section : one)) : [...all, section]
     try {
-      await app.http.editSale(sale.id, { sections, version, ...why })
+      await apiOf(app.http).editSale({ id: sale.id, body: { sections, version, ...why } })
       // If a lot cannot move, the next attempt edits this section instead of adding it again.
       edited.value = section.id
       await moveLots(
@@ -173,7 +177,7 @@ async function moveLots(
 ): Promise<void> {
   const refused: string[] = []
   for (const lots of splitBatches(moves, lotsPerBatchMax)) {
-    const result = await http.batchLots(sale.id, { lots, skipRefused: true, ...why })
+    const result = await apiOf(http).batchLots({ id: sale.id, body: { lots, skipRefused: true, ...why } })
     refused.push(...result.lots.filter(({ outcome }) => outcome === 'refused').map(({ lot }) => lot))
   }
   if (refused.length > 0)

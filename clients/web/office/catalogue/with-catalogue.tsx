@@ -2,6 +2,7 @@
 import type { ComponentChildren, JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import type { HouseHttp } from '../../../core/index.ts'
 import type { App } from '../../base/app.ts'
 import { zoneName } from '../../base/local-moment.ts'
@@ -13,7 +14,8 @@ import { type SnapshotControls, useSnapshotDialog } from '../../staff/dialog-hos
 
 /** Returns the organisation's time zone, or the browser's if none was chosen. */
 export async function loadDefaultZone(http: HouseHttp, identity: App['identity']): Promise<string> {
-  if (identity?.roles.includes('operator')) return (await http.house()).settings.timeZone ?? zoneName()
+  if (identity?.roles.includes('operator'))
+    return (await apiOf(http).showHouse()).settings.timeZone ?? zoneName()
   // Other staff cannot read the settings, and this route reports UTC for a zone that is not set.
   const { timeZone } = (await http.signInMethods()).organisation
   return timeZone === 'UTC' ? zoneName() : timeZone

@@ -1,7 +1,7 @@
 /** Compares the bill on a cashier's screen with the live one. */
 import type { JSX } from 'preact'
 import { useLayoutEffect } from 'preact/hooks'
-import { getCheckout } from '../../../core/billing/invoices.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { t } from '../../base/text.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
@@ -16,7 +16,10 @@ interface BillChangesProps {
 
 /** Passes each change to the queue, and warns of a balance that the queue has not taken over. */
 export function BillChanges({ saleId, bidderId, queue }: BillChangesProps): JSX.Element | null {
-  const current = useLive((http) => getCheckout(http, saleId, bidderId), [saleId, bidderId]).data?.buyers[0]
+  const current = useLive(
+    (http) => apiOf(http).searchCheckout({ id: saleId, query: { bidderId } }),
+    [saleId, bidderId],
+  ).data?.buyers[0]
   useLayoutEffect(() => current && queue.follow(current), [current])
 
   const differs = current !== undefined && current.balance !== queue.served.value?.buyer.balance

@@ -6,8 +6,6 @@ import { useRef } from 'preact/hooks'
 import type { RequestId } from '../../../../protocol/ids.ts'
 import { awaitsCollection, type PaymentMethod } from '../../../../protocol/office/billing/invoice-terms.ts'
 import type { CheckoutBuyerBody, InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
-import { issueInvoices, removeInvoiceLine } from '../../../core/billing/invoices.ts'
-import { setTaxExempt } from '../../../core/billing/resale.ts'
 import { newId } from '../../../core/index.ts'
 import type { App } from '../../base/app.ts'
 import { messageOf } from '../../base/errors.ts'
@@ -54,6 +52,7 @@ import {
   type Tender,
 } from './take-payment.ts'
 import './checkout.css'
+import { apiOf } from '../../../core/api/index.ts'
 import { BillChanges } from './bill-changes.tsx'
 import { DisputedPaymentButton } from './money-dialog.tsx'
 import { StandingExemption } from './standing-exemption.tsx'
@@ -214,7 +213,7 @@ async function issueSeen(
 ): Promise<readonly InvoiceBody[]> {
   let current = await retake()
   if (current.balance === buyer.balance && (hasUninvoiced(current) || current.deposit > 0)) {
-    await issueInvoices(http, saleId, { bidderId: buyer.bidderId, ...mail })
+    await apiOf(http).issueInvoices({ id: saleId, body: { bidderId: buyer.bidderId, ...mail } })
     current = await retake()
   }
   if (current.balance !== buyer.balance) throw balanceChanged()
@@ -376,7 +375,9 @@ function Uninvoiced({ saleId, currency, buyer, retake }: BuyerDeskProps): JSX.El
     const text = keepsTax ? `${question} ${exception}` : question
     const amount = t`Balance now: ${formatSigned(buyer.balance, currency)}`
     if (!(await app.ask({ person: nameBuyer(buyer), amount, text }, label))) return
-    await setTaxExempt(app.http, saleId, bidderId, !taxExempt, undefined, { reinvoice: true }).finally(retake)
+    await apiOf(app.http)
+      .admitBidder({ id: saleId, body: { bidderId, taxExempt: !taxExempt, reinvoice: true } })
+      .finally(retake)
   }
   async function remove(line: (typeof uninvoiced.lines)[number]): Promise<void> {
     const isConfirmed = await confirmUndoing(app.ask, {
@@ -386,7 +387,7 @@ function Uninvoiced({ saleId, currency, buyer, retake }: BuyerDeskProps): JSX.El
       amount: formatSigned(line.total, currency),
       effects: [t`It comes off the bill, and out of the sale’s totals.`],
     })
-    if (isConfirmed) await removeInvoiceLine(app.http, saleId, line.id).finally(retake)
+    if (isConfirmed) await apiOf(app.http).removeInvoiceLine({ id: saleId, lineId: line.id }).finally(retake)
   }
   function closeDialog(): void {
     isAdding.value = false
@@ -440,7 +441,7 @@ function Uninvoiced({ saleId, currency, buyer, retake }: BuyerDeskProps): JSX.El
         {hasUninvoiced(buyer) && (
           <ActionButton
             label={t`Issue invoice`}
-            onPress={() => issueInvoices(app.http, saleId, { bidderId }).finally(retake)}
+            onPress={() => apiOf(app.http).issueInvoices({ id: saleId, body: { bidderId } }).finally(retake)}
           />
         )}
       </div>

@@ -4,7 +4,6 @@ import type { JSX } from 'preact'
 import { useEffect, useLayoutEffect, useMemo, useRef } from 'preact/hooks'
 import type { CheckoutBody, CheckoutBuyerBody } from '../../../../protocol/office/billing/invoices.ts'
 import { buildPath } from '../../../core/api/call.ts'
-import { searchCheckout } from '../../../core/billing/invoices.ts'
 import { messageOf } from '../../base/errors.ts'
 import { money } from '../../base/money-text.ts'
 import { language, t } from '../../base/text.ts'
@@ -23,6 +22,7 @@ import { ServedBuyer } from './buyer-desk.tsx'
 import { CheckoutQueue } from './queue.ts'
 import { TillPanel } from './till.tsx'
 import './checkout.css'
+import { apiOf } from '../../../core/api/index.ts'
 import { useLive } from '../../base/ui/use-live.ts'
 import { DueDepositsPanel } from './deposit-refund.tsx'
 
@@ -135,7 +135,7 @@ function Checkout({ saleId }: { readonly saleId: string }): JSX.Element {
 type Choose = (bidderId: string) => Promise<void>
 
 function Waiting({ saleId, onChoose }: { readonly saleId: string; readonly onChoose: Choose }): JSX.Element {
-  const load = useLive((http) => searchCheckout(http, saleId, ''), [saleId])
+  const load = useLive((http) => apiOf(http).searchCheckout({ id: saleId, query: { q: '' } }), [saleId])
   return (
     <>
       <Panel title={t`Still to pay`}>

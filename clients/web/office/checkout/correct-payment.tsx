@@ -4,7 +4,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { invoiceTextLengthMax } from '../../../../protocol/office/billing/invoice-terms.ts'
 import type { InvoiceBody, PaymentBody } from '../../../../protocol/office/billing/invoices.ts'
-import { movePayment, searchCheckout, undoPayment } from '../../../core/billing/invoices.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -78,7 +78,7 @@ function CorrectionDialog({ invoice, payment, onDone }: CorrectionProps): JSX.El
 
   async function confirmBuyer(): Promise<InvoiceBody['bidderId'] | undefined> {
     const text = buyer.value.trim()
-    const { buyers } = await searchCheckout(app.http, saleId ?? '', text)
+    const { buyers } = await apiOf(app.http).searchCheckout({ id: saleId ?? '', query: { q: text } })
     const [found] = buyers
     if (text === '' || found === undefined) throw new FieldError('payer', t`Nobody in this sale matches.`)
     if (buyers.length > 1 && String(found.paddle) !== text)
@@ -99,10 +99,14 @@ function CorrectionDialog({ invoice, payment, onDone }: CorrectionProps): JSX.El
       const bidderId = await confirmBuyer()
       if (bidderId === undefined) return
       const request = { ...why, bidderId, keepCredit: true }
-      await sendOnce(request, (key) => movePayment(app.http, id, payment.id, request, key))
+      await sendOnce(request, (key) =>
+        apiOf(app.http).movePayment({ id, paymentId: payment.id, body: request, idempotencyKey: key }),
+      )
     } else {
       const request = { ...why, bounced: cause.value === 'bounced' }
-      await sendOnce(request, (key) => undoPayment(app.http, id, payment.id, request, key))
+      await sendOnce(request, (key) =>
+        apiOf(app.http).undoPayment({ id, paymentId: payment.id, body: request, idempotencyKey: key }),
+      )
     }
     onDone()
   }

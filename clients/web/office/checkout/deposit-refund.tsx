@@ -4,7 +4,6 @@ import type { RequestId, SubjectId } from '../../../../protocol/ids.ts'
 import type { DueDeposit, DueDeposits } from '../../../../protocol/office/billing/deposits.ts'
 import type { CheckoutBuyerBody } from '../../../../protocol/office/billing/invoices.ts'
 import { apiOf } from '../../../core/api/index.ts'
-import { getCheckout } from '../../../core/billing/invoices.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -61,7 +60,10 @@ interface PartnerDepositProps extends Omit<DepositRefundProps, 'buyer'> {
 
 function PartnerDeposit({ partner, ...sale }: PartnerDepositProps): JSX.Element | null {
   const { bidderId, name = bidderId } = partner
-  const load = useLive((http) => getCheckout(http, sale.saleId, bidderId), [sale.saleId, bidderId])
+  const load = useLive(
+    (http) => apiOf(http).searchCheckout({ id: sale.saleId, query: { bidderId } }),
+    [sale.saleId, bidderId],
+  )
   const amount = load.data?.buyers[0]?.depositToRefund
   if (amount === undefined) return null
   return (

@@ -9,7 +9,7 @@ import {
   invoiceTextLengthMax,
 } from '../../../../protocol/office/billing/invoice-terms.ts'
 import type { InvoiceLineBody } from '../../../../protocol/office/billing/invoices.ts'
-import { addInvoiceLine } from '../../../core/billing/invoices.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { isCharity } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -49,7 +49,9 @@ export function ExtraLineDialog({ saleId, bidderId, currency, lots, onClose }: E
       ...(isDiscount && choice.read()),
       ...(text && { description: text }),
     }
-    await sendOnce(request, (key) => addInvoiceLine(http, saleId, request, key))
+    await sendOnce(request, (key) =>
+      apiOf(http).addInvoiceLine({ id: saleId, body: request, idempotencyKey: key }),
+    )
     onClose()
   }
   return (

@@ -3,7 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { invoiceTextLengthMax } from '../../../../protocol/office/billing/invoice-terms.ts'
 import type { InvoiceBody, InvoiceLineBody } from '../../../../protocol/office/billing/invoices.ts'
-import { issueCreditNote, reissueInvoice } from '../../../core/billing/invoices.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -41,7 +41,7 @@ export function CreditDialog({
       ? { lines: [line.id] }
       : { ...choice.read(), amount: readPositiveAmount(amount.value, currency) }
     const request = { ...what, credited: seen.value, reason: requireReason(reason) }
-    await sendOnce(request, (key) => issueCreditNote(http, id, request, key))
+    await sendOnce(request, (key) => apiOf(http).issueCreditNote({ id, body: request, idempotencyKey: key }))
     onClose()
   }
   return (
@@ -87,7 +87,9 @@ export function LostLotDialog({
   const reason = useSignal('')
   async function credit(): Promise<void> {
     const request = { lineId: line.id, lost: true, credited: invoice.credited, reason: requireReason(reason) }
-    await sendOnce(request, (key) => issueCreditNote(http, invoice.id, request, key))
+    await sendOnce(request, (key) =>
+      apiOf(http).issueCreditNote({ id: invoice.id, body: request, idempotencyKey: key }),
+    )
     onClose()
   }
   return (
@@ -123,7 +125,9 @@ export function ReissueDialog({ invoice, onClose }: DialogProps): JSX.Element {
       ...(postalAddress && { postalAddress }),
       ...(taxId && { taxId }),
     }
-    const { id } = await sendOnce(request, (key) => reissueInvoice(app.http, invoice.id, request, key))
+    const { id } = await sendOnce(request, (key) =>
+      apiOf(app.http).reissueInvoice({ id: invoice.id, body: request, idempotencyKey: key }),
+    )
     app.go(hashOf({ page: 'manage', id, section: 'invoice' }))
   }
   return (

@@ -9,8 +9,9 @@ import { invoiceStatuses } from '../../../../protocol/office/billing/invoice-ter
 import type { InvoiceBody } from '../../../../protocol/office/billing/invoices.ts'
 import { netPosition } from '../../../../protocol/office/billing/position-terms.ts'
 import type { PurchasesBody } from '../../../../protocol/sales/sale-answers.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { listAllPledges } from '../../../core/billing/giving.ts'
-import { issueInvoices, listAllInvoices } from '../../../core/billing/invoices.ts'
+import { listAllInvoices } from '../../../core/billing/invoices.ts'
 import type { HouseHttp } from '../../../core/index.ts'
 import { allPages } from '../../base/all-pages.ts'
 import { money } from '../../base/money-text.ts'
@@ -48,7 +49,9 @@ export function InvoicesPage({ saleId, show }: InvoicesPageProps): JSX.Element {
   const sends = useSignal(true)
   /** Counts the winners and donors who have something that is on no invoice. */
   async function countNewInvoices(http: HouseHttp): Promise<number> {
-    const pages = await allPages<string, PurchasesBody>((query) => http.purchases(saleId as SaleId, query))
+    const pages = await allPages<string, PurchasesBody>((query) =>
+      apiOf(http).listPurchases({ id: saleId as SaleId, query }),
+    )
     const billed = new Set(
       (await listAllInvoices(http, saleId)).flatMap(({ bidderId, lines }) =>
         lines.map(({ lot }) => `${bidderId} ${lot}`),
@@ -61,7 +64,10 @@ export function InvoicesPage({ saleId, show }: InvoicesPageProps): JSX.Element {
     return new Set([...wins, ...pledges].map(({ bidderId }) => bidderId)).size
   }
   async function issueAll(): Promise<string> {
-    const { issued, unreached = [] } = await issueInvoices(http, saleId, { send: hasMail && sends.value })
+    const { issued, unreached = [] } = await apiOf(http).issueInvoices({
+      id: saleId,
+      body: { send: hasMail && sends.value },
+    })
     if (issued === 0) return t`There is nothing new to invoice.`
 
     const report = t`Invoices issued: ${issued}.`

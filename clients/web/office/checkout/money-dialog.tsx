@@ -3,7 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { invoiceTextLengthMax } from '../../../../protocol/office/billing/invoice-terms.ts'
 import type { InvoiceBody, PaymentBody } from '../../../../protocol/office/billing/invoices.ts'
-import { getInvoice, recordPayment, recordRefund } from '../../../core/billing/invoices.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -28,7 +28,7 @@ interface DisputeButtonProps {
 /** Takes other money in place of a disputed card payment. Nothing is due, so the usual payment forms do not offer it. */
 export function DisputedPaymentButton({ invoice, onClosed }: DisputeButtonProps): JSX.Element | null {
   const { http } = useApp()
-  const openDialog = useSnapshotDialog(() => getInvoice(http, invoice.id))
+  const openDialog = useSnapshotDialog(() => apiOf(http).getInvoice({ id: invoice.id }))
   if (invoice.position.disputed === undefined) return null
 
   function showDialog(seen: InvoiceBody, { onClose, retake }: SnapshotControls): JSX.Element {
@@ -87,8 +87,9 @@ export function MoneyDialog({
       ...(paidBy.value && { paidBy: paidBy.value }),
       ...(paymentId.value && { paymentId: paymentId.value }),
     }
+    const record = apiOf(app.http)[isRefund ? 'recordRefund' : 'recordPayment']
     await sendOnce(request, (key) =>
-      (isRefund ? recordRefund : recordPayment)(app.http, id, request, key).catch(async (error: unknown) => {
+      record({ id, body: request, idempotencyKey: key }).catch(async (error: unknown) => {
         // After a lost response the balance must stay as it was, so that a repeat is the same request.
         if (!isOutcomeUnknown(error)) await retake()
         throw error

@@ -1,7 +1,7 @@
 /** The state of one checkout desk: the search, the buyer being served, and where the keyboard focus belongs. */
 import { batch, signal } from '@preact/signals'
 import type { CheckoutBody, CheckoutBuyerBody } from '../../../../protocol/office/billing/invoices.ts'
-import { getCheckout, searchCheckout } from '../../../core/billing/invoices.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import type { HouseHttp } from '../../../core/index.ts'
 import { InputError } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
@@ -38,7 +38,7 @@ export class CheckoutQueue {
   async search(): Promise<void> {
     const text = this.query.value.trim()
     if (text === '') return
-    const found = await searchCheckout(this.#http, this.#saleId, text)
+    const found = await apiOf(this.#http).searchCheckout({ id: this.#saleId, query: { q: text } })
     const [first] = found.buyers
     if (first !== undefined && (found.buyers.length === 1 || String(first.paddle) === text))
       return this.#serve(first, found.currency)
@@ -107,7 +107,10 @@ export class CheckoutQueue {
   }
 
   async #read(bidderId: string): Promise<Pick<Served, 'buyer' | 'currency'>> {
-    const { buyers, currency } = await getCheckout(this.#http, this.#saleId, bidderId)
+    const { buyers, currency } = await apiOf(this.#http).searchCheckout({
+      id: this.#saleId,
+      query: { bidderId },
+    })
     if (buyers[0] === undefined) throw new InputError(t`Nobody in this sale matches.`)
     return { buyer: buyers[0], currency }
   }

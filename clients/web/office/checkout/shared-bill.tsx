@@ -2,6 +2,7 @@
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import type { CheckoutBuyerBody } from '../../../../protocol/office/billing/invoices.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { t } from '../../base/text.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { useLive } from '../../base/ui/use-live.ts'
@@ -22,7 +23,10 @@ export function SharedBill({
   const holderId = useLive(
     async (http) => {
       if (paddle === undefined) return null
-      const { paddles } = await http.paddles(saleId as SaleId, { after: paddle - 1, limit: 1 })
+      const { paddles } = await apiOf(http).listPaddles({
+        id: saleId as SaleId,
+        query: { after: paddle - 1, limit: 1 },
+      })
       return paddles.find((one) => one.bidderId === bidderId)?.linkedTo ?? null
     },
     [bidderId, paddle],

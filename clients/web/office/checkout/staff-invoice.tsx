@@ -9,7 +9,6 @@ import type {
   PaymentBody,
 } from '../../../../protocol/office/billing/invoices.ts'
 import { apiOf } from '../../../core/api/index.ts'
-import { getInvoice, recordCollection } from '../../../core/billing/invoices.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
@@ -47,7 +46,7 @@ import { WriteOffButtons } from './write-off.tsx'
 
 export function StaffInvoicePage({ id }: { readonly id: string }): JSX.Element {
   const inSale = useContext(SalePermissions)
-  const load = useLive((http) => getInvoice(http, id), [id])
+  const load = useLive((http) => apiOf(http).getInvoice({ id }), [id])
   return (
     <Loaded from={load}>
       {(invoice) => (
@@ -95,7 +94,7 @@ function useRowActions({ invoice }: InvoiceProps, open: (form: Opened) => () => 
     const warning = collected ? warnOfHolds([line]) : ''
     if (warning !== '' && !(await app.ask(`${warning} ${t`Hand over the lot anyway?`}`, t`Mark collected`)))
       return
-    await recordCollection(app.http, id, { purchaseIds: [line.id], collected })
+    await apiOf(app.http).recordCollection({ id, body: { purchaseIds: [line.id], collected } })
   }
   function lineActions(line: InvoiceLineBody): JSX.Element | false {
     const { collectedAt, credited, purchaseId } = line
@@ -265,7 +264,7 @@ function Invoice({ invoice }: InvoiceProps): JSX.Element {
   const app = useApp()
   const { id } = invoice
   const hasMail = useHasMail()
-  const openDialog = useSnapshotDialog(() => getInvoice(app.http, id))
+  const openDialog = useSnapshotDialog(() => apiOf(app.http).getInvoice({ id }))
   const open = (shown: Opened) => () =>
     openDialog((seen, controls) => <InvoiceDialog shown={shown} invoice={seen} {...controls} />)
   async function send(): Promise<void> {

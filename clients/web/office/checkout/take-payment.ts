@@ -8,7 +8,7 @@ import type {
   InvoiceBody,
   PaymentRequest,
 } from '../../../../protocol/office/billing/invoices.ts'
-import { payAccount, recordCollection } from '../../../core/billing/invoices.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import type { HouseHttp } from '../../../core/index.ts'
 import { t } from '../../base/text.ts'
 
@@ -49,13 +49,17 @@ export async function payInvoices(
   key: RequestId,
 ): Promise<InvoiceBody[]> {
   const balance = seen.reduce((sum, one) => sum + one.balance, 0)
-  const { invoices } = await payAccount(http, saleId, { ...request, balance }, key)
+  const { invoices } = await apiOf(http).payAccount({
+    id: saleId,
+    body: { ...request, balance },
+    idempotencyKey: key,
+  })
   return invoices.filter(({ id, paid }) => paid > (seen.find((one) => one.id === id)?.paid ?? 0))
 }
 
 export async function collectAll(http: HouseHttp, invoices: readonly InvoiceBody[]): Promise<void> {
   for (const invoice of invoices) {
     const purchaseIds = listUncollected(invoice)
-    if (purchaseIds.length > 0) await recordCollection(http, invoice.id, { purchaseIds })
+    if (purchaseIds.length > 0) await apiOf(http).recordCollection({ id: invoice.id, body: { purchaseIds } })
   }
 }

@@ -4,7 +4,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { paymentMethods } from '../../../../protocol/office/billing/invoice-terms.ts'
 import type { MethodTotalBody, TillBody } from '../../../../protocol/office/billing/invoices.ts'
-import { getTill } from '../../../core/billing/invoices.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { t } from '../../base/text.ts'
 import { Field } from '../../base/ui/form.tsx'
 import { Loaded } from '../../base/ui/load.tsx'
@@ -16,7 +16,10 @@ import { formatZone } from '../../staff/typed-values.ts'
 
 export function TillPanel({ saleId }: { readonly saleId: string }): JSX.Element {
   const day = useSignal('')
-  const load = useLive((http) => getTill(http, saleId, day.value || undefined), [day.value])
+  const load = useLive(
+    (http) => apiOf(http).getTill({ id: saleId, query: { day: day.value || undefined } }),
+    [day.value],
+  )
   return (
     <Panel title={t`Till`}>
       <Loaded from={load}>

@@ -46,7 +46,7 @@ export function SaleCopyActions({ catalogue: { sale, lots }, zone }: ActionsProp
   }
   async function deletePractice(): Promise<void> {
     if (!(await app.ask(t`Delete this practice sale? The real sale stays as it is.`, t`Delete`))) return
-    await app.http.removeSale(sale.id)
+    await apiOf(app.http).removeSale({ id: sale.id })
     app.go(hashOf({ page: 'office' }))
   }
   return (

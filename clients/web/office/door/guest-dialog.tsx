@@ -282,8 +282,11 @@ function DetailsForm({
       ...consent.change,
     }
     if (guest.paddleStatus === undefined)
-      await http
-        .admitBidder(sale.id, { bidderId, status: 'approved', ...(paddle && { number: paddle }) })
+      await apiOf(http)
+        .admitBidder({
+          id: sale.id,
+          body: { bidderId, status: 'approved', ...(paddle && { number: paddle }) },
+        })
         .catch(explain)
     const saved = await checkIn(request)
     onSaved(saved)

@@ -62,7 +62,7 @@ async function setStatus(
   status: PaddleStatus,
   why: { readonly reason?: string } = {},
 ): Promise<void> {
-  await http.admitBidder(sale.id, { bidderId, status, ...why })
+  await apiOf(http).admitBidder({ id: sale.id, body: { bidderId, status, ...why } })
 }
 
 interface WaitingProps {

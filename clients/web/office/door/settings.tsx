@@ -11,6 +11,7 @@ import {
   selfPaddlesFromMax,
 } from '../../../../protocol/sales/guest-terms.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -78,12 +79,15 @@ function GuestForm({ sale, onSaved }: SettingsProps): JSX.Element {
   async function save(): Promise<void> {
     const { first, plausible, refusesBids } = changes
     if (!isEmpty(changes))
-      await http.editSale(sale.id, {
-        ...(first !== undefined && { selfPaddlesFrom: readFirstPaddle(first.trim()) }),
-        ...(plausible !== undefined && {
-          plausibleAmount: readAmountField('plausible', plausible, currency),
-        }),
-        ...(refusesBids !== undefined && { refusesImplausibleBids: refusesBids || null }),
+      await apiOf(http).editSale({
+        id: sale.id,
+        body: {
+          ...(first !== undefined && { selfPaddlesFrom: readFirstPaddle(first.trim()) }),
+          ...(plausible !== undefined && {
+            plausibleAmount: readAmountField('plausible', plausible, currency),
+          }),
+          ...(refusesBids !== undefined && { refusesImplausibleBids: refusesBids || null }),
+        },
       })
     onSaved()
   }
@@ -141,10 +145,13 @@ function CheckoutForm({ sale, onSaved }: SettingsProps): JSX.Element {
   async function save(): Promise<void> {
     const { collection, fixed, isPublic, rate } = changes
     if (!isEmpty(changes))
-      await http.editSale(sale.id, {
-        ...(collection !== undefined && { collection: collection.trim() || null }),
-        ...(isPublic !== undefined && { showsCollection: isPublic || null }),
-        ...((rate ?? fixed) !== undefined && { cardFee: readCardFee() }),
+      await apiOf(http).editSale({
+        id: sale.id,
+        body: {
+          ...(collection !== undefined && { collection: collection.trim() || null }),
+          ...(isPublic !== undefined && { showsCollection: isPublic || null }),
+          ...((rate ?? fixed) !== undefined && { cardFee: readCardFee() }),
+        },
       })
     onSaved()
   }

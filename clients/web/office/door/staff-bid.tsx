@@ -7,8 +7,8 @@ import type { AuctionView } from '../../../../protocol/auctions/auction-view.ts'
 import { pickMultiplier } from '../../../../protocol/auctions/multiplier.ts'
 import { isLotNumber, lotIdOf } from '../../../../protocol/sales/lots.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import type { HouseHttp } from '../../../core/index.ts'
-import { enterWrittenBid, placeFloorBid } from '../../../core/live-sales.ts'
 import { bidMoney } from '../../base/bid-money.ts'
 import { ifMissing } from '../../base/buyer-panels.ts'
 import { InputError } from '../../base/errors.ts'
@@ -47,19 +47,24 @@ export function StaffBidForm({
     const text = t`Bid up to ${sum} on “${lot.title}” for paddle ${paddle}?`
     if (!(await app.ask({ person: t`Paddle ${paddle}`, amount: sum, text }, t`Bid up to ${sum}`)))
       return undefined
-    const { auction, current } = await enterWrittenBid(app.http, lot.id, {
-      paddle,
-      kind: 'written',
-      amount,
-      ...pickMultiplier(lot),
-    }).catch((error: unknown) => {
-      if (isRefusal(error, 'would_lower') || isRefusal(error, 'state_changed'))
-        throw new FieldError('amount', tGuests`This guest has already left a higher maximum.`)
-      if (isRefusal(error, 'bid_too_low'))
-        throw new FieldError('amount', t`The next bid is ${bidMoney(lot.askingBid, lot)}.`)
-      if (isRefusal(error, 'bid_binding')) throw new FieldError('lot', t`This lot takes no maximum bids.`)
-      throw new InputError(explainRefusal(error))
-    })
+    const { auction, current } = await apiOf(app.http)
+      .enterWrittenBid({
+        id: lot.id,
+        body: {
+          paddle,
+          kind: 'written',
+          amount,
+          ...pickMultiplier(lot),
+        },
+      })
+      .catch((error: unknown) => {
+        if (isRefusal(error, 'would_lower') || isRefusal(error, 'state_changed'))
+          throw new FieldError('amount', tGuests`This guest has already left a higher maximum.`)
+        if (isRefusal(error, 'bid_too_low'))
+          throw new FieldError('amount', t`The next bid is ${bidMoney(lot.askingBid, lot)}.`)
+        if (isRefusal(error, 'bid_binding')) throw new FieldError('lot', t`This lot takes no maximum bids.`)
+        throw new InputError(explainRefusal(error))
+      })
     typedAmount.value = ''
     if (current !== undefined && current.paddle !== paddle && (!auction.live || takesAdvanceBids(auction)))
       throw new InputError(
@@ -75,11 +80,11 @@ export function StaffBidForm({
     const sum = bidMoney(amount, lot)
     const text = t`Bid ${sum} on “${lot.title}” for paddle ${paddle}?`
     if (!(await app.ask({ person: t`Paddle ${paddle}`, amount: sum, text }, t`Bid ${sum}`))) return undefined
-    const after = await placeFloorBid(app.http, lot.id, { paddle, amount, ...pickMultiplier(lot) }).catch(
-      (error: unknown) => {
+    const after = await apiOf(app.http)
+      .placeFloorBid({ id: lot.id, body: { paddle, amount, ...pickMultiplier(lot) } })
+      .catch((error: unknown) => {
         throw new InputError(explainRefusal(error))
-      },
-    )
+      })
     typedAmount.value = ''
     const leader = await findLeader(app.http, after, await readLotPaddles(app.http, id, after))
     if (leader && leader.paddle !== paddle)

@@ -11,7 +11,6 @@ import type { ProgressBody } from '../../../../protocol/office/billing/giving.ts
 import type { CatalogueSummary } from '../../../../protocol/sales/browsing.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
-import { getProgress } from '../../../core/billing/giving.ts'
 import type { HouseHttp } from '../../../core/index.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -35,7 +34,10 @@ interface Outline {
 
 /** All that the clock needs. It is small, however many lots the sale has. */
 async function readOutline(http: HouseHttp, id: SaleId): Promise<Outline> {
-  const [progress, { summary }] = await Promise.all([getProgress(http, id), apiOf(http).searchLots({ id })])
+  const [progress, { summary }] = await Promise.all([
+    apiOf(http).showProgress({ id }),
+    apiOf(http).searchLots({ id }),
+  ])
   return { progress, summary }
 }
 

@@ -2,7 +2,7 @@
 
 import type { JSX } from 'preact'
 import type { PledgeBody } from '../../../../protocol/office/billing/giving.ts'
-import { cancelPledge, getGiving, getProgress, listAllPledges } from '../../../core/billing/giving.ts'
+import { cancelPledge, listAllPledges } from '../../../core/billing/giving.ts'
 import { money } from '../../base/money-text.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
@@ -21,12 +21,18 @@ import { SaleFrame } from '../frame/sale-frame.tsx'
 import { Offerings } from './offerings.tsx'
 import { PledgeEntry } from './pledge-entry.tsx'
 import '../../giving/office.css'
+import { apiOf } from '../../../core/api/index.ts'
 import { useLive } from '../../base/ui/use-live.ts'
 import { nameTotal } from '../../staff/house-words.ts'
 
 export function GivingPage({ saleId }: { readonly saleId: string }): JSX.Element {
   const load = useLive(
-    (http) => Promise.all([getGiving(http, saleId), getProgress(http, saleId), listAllPledges(http, saleId)]),
+    (http) =>
+      Promise.all([
+        apiOf(http).showGiving({ id: saleId }),
+        apiOf(http).showProgress({ id: saleId }),
+        listAllPledges(http, saleId),
+      ]),
     [saleId],
   )
   const projector = <a class="button" href={hashOf({ page: 'projector', id: saleId })}>{t`Projector`}</a>

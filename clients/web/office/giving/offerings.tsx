@@ -7,14 +7,7 @@ import {
   givingTextLengthMax,
   givingTitleLengthMax,
 } from '../../../../protocol/office/billing/giving-terms.ts'
-import {
-  getGiving,
-  removeAppeal,
-  removeItem,
-  saveAppeal,
-  saveItem,
-  setGiving,
-} from '../../../core/billing/giving.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { money, plainAmount } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -50,7 +43,7 @@ function DonationSettings({ saleId, giving }: OfferingsProps): JSX.Element {
       ...others,
       ...(typed !== undefined && { goal: readAmountField('goal', typed, currency) ?? 0 }),
     }
-    if (!isEmpty(request)) await setGiving(app.http, saleId, request)
+    if (!isEmpty(request)) await apiOf(app.http).setGiving({ id: saleId, body: request })
     edits.clear()
     return t`Saved.`
   }
@@ -88,13 +81,17 @@ export function Offerings({ saleId, giving }: OfferingsProps): JSX.Element {
   const editItem = (item?: SaleItemBody) => async (): Promise<void> => {
     dialog.value = <ItemDialog {...shared} known={item} hasTax={giving.taxBasisPoints > 0} />
   }
+  const removeAppeal = (appealId: string): Promise<void> =>
+    apiOf(app.http).removeAppeal({ id: saleId, appealId })
+  const removeItem = (itemId: string): Promise<void> => apiOf(app.http).removeSaleItem({ id: saleId, itemId })
+
   function offerActions(
     { id, title }: AppealBody | SaleItemBody,
     edit: () => Promise<void>,
-    remove?: typeof removeItem,
+    remove?: (id: string) => Promise<void>,
   ) {
     async function removeIt(): Promise<void> {
-      if (await app.ask(t`Remove “${title}”?`, t`Remove`)) await remove?.(app.http, saleId, id)
+      if (await app.ask(t`Remove “${title}”?`, t`Remove`)) await remove?.(id)
     }
     const small = { class: 'button button-small', about: title }
     const buttons = (
@@ -236,7 +233,8 @@ function AppealDialog({ saleId, currency, known, onClose }: EditorProps<AppealBo
   const { bind, changes } = useEdits(format(known))
 
   async function save(): Promise<unknown> {
-    const latest = known && (await getGiving(http, saleId)).appeals.find(({ id }) => id === known.id)
+    const latest =
+      known && (await apiOf(http).showGiving({ id: saleId })).appeals.find(({ id }) => id === known.id)
     const values = { ...format(latest ?? known), ...changes }
 
     const described = readDescribed(values)
@@ -252,7 +250,11 @@ function AppealDialog({ saleId, currency, known, onClose }: EditorProps<AppealBo
       throw new FieldError('levels', t`Enter at most ${appealLevelsMax} levels.`)
     const aim = readAmountField('goal', values.goal, currency)
     const request = { ...described, levels, ...(aim ? { goal: aim } : {}) }
-    return sendOnce(request, (key) => saveAppeal(http, saleId, request, known?.id, key))
+    return sendOnce(request, (key) =>
+      known === undefined
+        ? apiOf(http).addAppeal({ id: saleId, body: request, idempotencyKey: key })
+        : apiOf(http).replaceAppeal({ id: saleId, appealId: known.id, body: request }),
+    )
   }
   return (
     <OfferingDialog heading={known?.title ?? t`Add an appeal`} bind={bind} save={save} onClose={onClose}>
@@ -289,7 +291,8 @@ function ItemDialog({
   const { bind, changes } = useEdits(format(known))
 
   async function save(): Promise<unknown> {
-    const latest = known && (await getGiving(http, saleId)).items.find(({ id }) => id === known.id)
+    const latest =
+      known && (await apiOf(http).showGiving({ id: saleId })).items.find(({ id }) => id === known.id)
     const values = { ...format(latest ?? known), ...changes }
 
     const { perPerson, stock } = values
@@ -302,7 +305,11 @@ function ItemDialog({
     const units = stock.trim() !== '' && { stock: readQuantity('stock', stock, latest?.sold ?? 0) }
     const worth = readAmountField('value', values.value, currency)
     const request = { ...terms, ...units, ...(worth !== null && { value: worth }) }
-    return sendOnce(request, (key) => saveItem(http, saleId, request, known?.id, key))
+    return sendOnce(request, (key) =>
+      known === undefined
+        ? apiOf(http).addSaleItem({ id: saleId, body: request, idempotencyKey: key })
+        : apiOf(http).replaceSaleItem({ id: saleId, itemId: known.id, body: request }),
+    )
   }
   return (
     <OfferingDialog heading={known?.title ?? t`Add an item`} bind={bind} save={save} onClose={onClose}>

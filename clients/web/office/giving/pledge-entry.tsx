@@ -9,7 +9,8 @@ import { useRef } from 'preact/hooks'
 import type { RequestId } from '../../../../protocol/ids.ts'
 import type { GivingBody, PledgeMadeBody } from '../../../../protocol/office/billing/giving.ts'
 import { findPlausibleAmount } from '../../../../protocol/sales/guest-terms.ts'
-import { cancelPledge, donate, orderItem } from '../../../core/billing/giving.ts'
+import { apiOf } from '../../../core/api/index.ts'
+import { cancelPledge } from '../../../core/billing/giving.ts'
 import { newId } from '../../../core/index.ts'
 import { messageOf } from '../../base/errors.ts'
 import { money, plainAmount, shortMoney } from '../../base/money-text.ts'
@@ -224,8 +225,8 @@ function useEntries(saleId: string, refocus: () => void): Entries {
     update(entry)
     const sending =
       'itemId' in wanted
-        ? orderItem(http, saleId, { ...wanted, ...giver }, key)
-        : donate(http, saleId, { ...wanted, ...giver }, key)
+        ? apiOf(http).orderItem({ id: saleId, body: { ...wanted, ...giver }, idempotencyKey: key })
+        : apiOf(http).donate({ id: saleId, body: { ...wanted, ...giver }, idempotencyKey: key })
     update({
       ...entry,
       ...(await sending.then(

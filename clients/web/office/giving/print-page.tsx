@@ -3,7 +3,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { PaperKind } from '../../../../protocol/office/billing/giving-terms.ts'
-import { getPapers, paperPath } from '../../../core/billing/giving.ts'
+import { paperPath } from '../../../core/billing/giving.ts'
 import { t } from '../../base/text.ts'
 import { TextField } from '../../base/ui/form.tsx'
 import { DownloadButton } from '../../documents/download-button.tsx'
@@ -11,12 +11,13 @@ import { LocalLinkWarning, Panel } from '../../staff/parts.tsx'
 import { SaleFrame } from '../frame/sale-frame.tsx'
 import { DonorCredit } from '../letters/donor-credit.tsx'
 import '../../giving/office.css'
+import { apiOf } from '../../../core/api/index.ts'
 import { isCharity } from '../../base/organisation.ts'
 import { useLive } from '../../base/ui/use-live.ts'
 import { tGuests } from '../../staff/house-words.ts'
 
 export function PrintPage({ saleId }: { readonly saleId: string }): JSX.Element {
-  const url = useLive((http) => getPapers(http, saleId), [saleId]).data?.url
+  const url = useLive((http) => apiOf(http).showPapers({ id: saleId }), [saleId]).data?.url
   const from = useSignal('')
   const to = useSignal('')
   const offer = (kind: PaperKind, label: string, text: string): JSX.Element => (

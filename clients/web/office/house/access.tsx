@@ -91,7 +91,7 @@ export function RevokePanel(): JSX.Element {
   const account = useSignal('')
   async function revoke(): Promise<string | undefined> {
     const subject = readAccount(account)
-    const trial = await app.http.revokeTokens({ subject, dryRun: true })
+    const trial = await apiOf(app.http).revokeTokens({ body: { subject, dryRun: true } })
     const question = trial.matched
       ? t`Revoke all links and tokens of ${nameMatch(trial.matched)}?`
       : warnOfNoMatch(subject)
@@ -119,7 +119,9 @@ export function BlocksPanel(): JSX.Element {
   const { ask, http } = useApp()
   const account = useSignal('')
   const reason = useSignal('')
-  const list = useLive((http) => allPages<SubjectId, BlocksBody>((query) => http.blocked(query)))
+  const list = useLive((http) =>
+    allPages<SubjectId, BlocksBody>((query) => apiOf(http).listBlocked({ query })),
+  )
   const preview = useSnapshot(async () => {
     const bidderId = readAccount(account)
     return isUserId(bidderId)
@@ -128,12 +130,14 @@ export function BlocksPanel(): JSX.Element {
   }, [account.value]).data
   async function block(): Promise<string | undefined> {
     const bidderId = readAccount(account)
-    const trial = await http.blockBidder({ bidderId, dryRun: true })
+    const trial = await apiOf(http).blockBidder({ body: { bidderId, dryRun: true } })
     if (!trial.matched && !(await ask(warnOfNoMatch(bidderId), t`Block anyway`))) return undefined
 
-    const { matched } = await http.blockBidder({
-      bidderId: decodeUserId(trial.bidderId),
-      reason: reason.value,
+    const { matched } = await apiOf(http).blockBidder({
+      body: {
+        bidderId: decodeUserId(trial.bidderId),
+        reason: reason.value,
+      },
     })
     account.value = ''
     reason.value = ''
@@ -164,7 +168,7 @@ export function BlocksPanel(): JSX.Element {
                     class="button button-small"
                     label={t`Unblock`}
                     about={name ?? bidderId}
-                    onPress={() => http.blockBidder({ bidderId, blocked: false })}
+                    onPress={() => apiOf(http).blockBidder({ body: { bidderId, blocked: false } })}
                   />
                 ),
                 'acts',

@@ -2,6 +2,7 @@
 import type { JSX } from 'preact'
 import { recoveryMsDefault } from '../../../../protocol/auctions/recovery.ts'
 import type { HouseSettings } from '../../../../protocol/http/http-answers.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { FieldError, Form, TextField } from '../../base/ui/form.tsx'
@@ -21,7 +22,7 @@ const timeSettings = [
 ] as const
 
 export function AdministrationPage(): JSX.Element {
-  const house = useLive((http) => http.house())
+  const house = useLive((http) => apiOf(http).showHouse())
   return (
     <>
       <PageHead title={t`Administration`} />
@@ -53,7 +54,7 @@ function SettingsForm({ stored }: { readonly stored: HouseSettings }): JSX.Eleme
       if (!/^\d+(\.\d+)?$/.test(text)) throw new FieldError(name, t`Enter a number.`)
       changes[name] = Math.round(Number(text) * unitMs)
     }
-    if (!isEmpty(changes)) await http.configureHouse(changes)
+    if (!isEmpty(changes)) await apiOf(http).configureHouse({ body: changes })
     edits.clear()
     return t`Saved.`
   }

@@ -1,6 +1,7 @@
 /** The operator's panel that shows the continuous backup's last check, and downloads a backup of the whole deployment. */
 import type { JSX } from 'preact'
 import type { Problem } from '../../../../protocol/http/problems.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { ClientError, ProblemError } from '../../../core/index.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -31,7 +32,7 @@ export function BackupPanel(): JSX.Element {
 }
 
 function ContinuousHealth(): JSX.Element {
-  const status = useLive((http) => http.showBackupStatus())
+  const status = useLive((http) => apiOf(http).showBackupStatus())
   return (
     <Loaded from={status}>
       {({ continuous: { checkedAt, problem = '', state } }) => (

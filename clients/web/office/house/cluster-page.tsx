@@ -6,11 +6,12 @@ import { t } from '../../base/text.ts'
 import { PageHead, Panel, useIsOperator } from '../../staff/parts.tsx'
 import { MachinesPanel } from './machines.tsx'
 import './cluster.css'
+import { apiOf } from '../../../core/api/index.ts'
 import { useLive } from '../../base/ui/use-live.ts'
 import { useLasting } from '../../staff/use-lasting.ts'
 
 export function ClusterPage(): JSX.Element {
-  const { data, error, isLive } = useLive((http) => http.servers())
+  const { data, error, isLive } = useLive((http) => apiOf(http).listServers())
   const isOld = useLasting(data !== undefined && !isLive) || error !== undefined
   return (
     <>

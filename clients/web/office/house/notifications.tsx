@@ -1,6 +1,7 @@
 /** The operator's panels for notifications: a buyer's webhooks, and messages that could not be delivered. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { apiOf } from '../../../core/api/index.ts'
 import { Webhooks } from '../../account/webhooks.tsx'
 import type { App } from '../../base/app.ts'
 import { t } from '../../base/text.ts'
@@ -45,13 +46,13 @@ export function WebhooksPanel(): JSX.Element {
 export async function settleDeadLetter(app: App, id: string, what: 'retry' | 'drop'): Promise<void> {
   const warning = t`This message will never be sent. This cannot be undone.`
   if (what === 'drop' && !(await app.ask(warning, t`Delete the message`))) return
-  const { detail = '', outcome } = await app.http.settleDeadLetter(id, what)
+  const { detail = '', outcome } = await apiOf(app.http).settleDeadLetter({ body: { id, action: what } })
   if (outcome === 'failed') app.say(t`The request failed: ${detail}.`, 'bad')
 }
 
 export function DeadLettersPanel(): JSX.Element {
   const app = useApp()
-  const list = useLive((http) => http.deadLetters())
+  const list = useLive((http) => apiOf(http).listDeadLetters())
   const showButton = (id: string, what: 'retry' | 'drop', label: string): JSX.Element => (
     <ActionButton
       class="button button-small"

@@ -69,7 +69,7 @@ export function InvitePanel({ sale, onInvited }: InviteProps): JSX.Element {
       ...(address !== '' && { email: address }),
     }
     // The server knows somebody again by their address. Without one, only the operator can tell.
-    const { staff } = await http.staff()
+    const { staff } = await apiOf(http).listStaff()
     const isKnown = address !== '' && staff.some((one) => one.email === address.toLowerCase())
     const namesake = staff.find((one) => orderedNameKey(one.name) === orderedNameKey(member.name))
     if (namesake && !isKnown) {
@@ -77,7 +77,7 @@ export function InvitePanel({ sale, onInvited }: InviteProps): JSX.Element {
       if (!(await ask(question, t`Add anyway`))) return
     }
 
-    const link = await http.inviteStaff(member).catch(blameField)
+    const link = await apiOf(http).inviteStaff({ body: member }).catch(blameField)
     // The person exists by now, so the link is shown even if the job fails.
     if (sale && takesJobs && job.value !== '')
       await addJob(http, sale.id, link.id, job.value).catch((error: unknown) => say(messageOf(error), 'bad'))

@@ -88,7 +88,10 @@ export function JobsDialog({ saleId, sellerId, member, onClose }: JobsDialogProp
       await apiOf(http).setSaleStaff({ id: saleId, subject: id, body: { jobs: newJobs } })
     if (staysAuctioneer) {
       const { auctioneers = [], version } = await http.sale(saleId)
-      await http.editSale(saleId, { auctioneers: [...new Set([...auctioneers, id as SubjectId])], version })
+      await apiOf(http).editSale({
+        id: saleId,
+        body: { auctioneers: [...new Set([...auctioneers, id as SubjectId])], version },
+      })
     }
     onClose()
   }

@@ -98,7 +98,7 @@ interface Row extends Member {
 
 async function loadRows(http: HouseHttp, sale: SaleBody | undefined, isOperator: boolean): Promise<Row[]> {
   const [all, inSale] = await Promise.all([
-    isOperator ? http.staff() : undefined,
+    isOperator ? apiOf(http).listStaff() : undefined,
     sale && apiOf(http).listSaleStaff({ id: sale.id }),
   ])
   const rows = new Map<string, Row>()
@@ -205,7 +205,7 @@ function OperatorActions({ member, showLink, open }: OperatorActionsProps): JSX.
       <RowButton
         label={t`QR code`}
         about={name}
-        onPress={async () => showLink({ name, link: await app.http.createStaffSignInLink(id) })}
+        onPress={async () => showLink({ name, link: await apiOf(app.http).createStaffSignInLink({ id }) })}
       />
       <SignOutButton {...member} />
       {(role === 'seller' || role === 'volunteer') && (

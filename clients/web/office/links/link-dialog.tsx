@@ -53,7 +53,9 @@ function LinkDialog({ onClose, saleId }: Props): JSX.Element {
   const holder = useSignal('')
   const people = useLive(
     async (http) => {
-      const pages = await allPages<number, PaddlesBody>((query) => http.paddles(saleId, query))
+      const pages = await allPages<number, PaddlesBody>((query) =>
+        apiOf(http).listPaddles({ id: saleId, query }),
+      )
       return pages
         .flatMap(({ paddles }) => paddles)
         .map(({ bidderId, name = bidderId, paddle }) => [bidderId, `${name} (${paddle})`] as const)

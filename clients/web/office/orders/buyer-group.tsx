@@ -4,7 +4,7 @@ import type { JSX } from 'preact'
 import type { SaleOrderBody } from '../../../../protocol/office/after-sale.ts'
 import { groupedOrdersMax } from '../../../../protocol/office/order-actions.ts'
 import { isMoneyHold, type OrderWait } from '../../../../protocol/office/order-marks.ts'
-import { markOrders } from '../../../core/billing/orders.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { InputError } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -151,10 +151,12 @@ function GroupForm({ orders, mark, onDone }: GroupFormProps): JSX.Element {
 
   async function markAll(): Promise<void> {
     const trackingNumber = tracking.value.trim()
-    const { refused } = await markOrders(app.http, {
-      orderIds: orders.map(({ id }) => id),
-      status: mark,
-      ...(trackingNumber && { trackingNumber }),
+    const { refused } = await apiOf(app.http).markOrders({
+      body: {
+        orderIds: orders.map(({ id }) => id),
+        status: mark,
+        ...(trackingNumber && { trackingNumber }),
+      },
     })
     if (refused.length === 0) return onDone()
 

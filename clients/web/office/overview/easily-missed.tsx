@@ -2,6 +2,7 @@
 
 import type { JSX } from 'preact'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { isCharity, isSaleroom, sendsTexts } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
@@ -62,7 +63,9 @@ export function TableCardStep({ sale }: { readonly sale: SaleBody }): JSX.Elemen
 
 export function InvoiceDetailsStep(): JSX.Element | false {
   const isOperator = useIsOperator()
-  const settings = useLive(async (http) => (isOperator ? (await http.house()).settings : undefined)).data
+  const settings = useLive(async (http) =>
+    isOperator ? (await apiOf(http).showHouse()).settings : undefined,
+  ).data
   if (settings === undefined) return false
 
   const missing = [

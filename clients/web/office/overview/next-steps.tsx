@@ -3,7 +3,6 @@ import type { JSX } from 'preact'
 import type { DoorBody } from '../../../../protocol/office/door.ts'
 import { hasAuctioneer } from '../../../../protocol/sales/sale-kinds.ts'
 import { apiOf } from '../../../core/api/index.ts'
-import { fetchSaleTotals } from '../../../core/billing/accounts.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
 import { Loaded } from '../../base/ui/load.tsx'
@@ -173,7 +172,7 @@ function SettleSteps({ catalogue: { sale } }: CatalogueProps): JSX.Element {
   const { currency, id } = sale
   const may = useMay()
   const load = useLive(
-    (http) => Promise.all([fetchSaleTotals(http, id), apiOf(http).listStatements({ id })]),
+    (http) => Promise.all([apiOf(http).showSaleTotals({ id }), apiOf(http).listStatements({ id })]),
     [id],
   )
   return (

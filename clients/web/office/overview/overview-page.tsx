@@ -116,7 +116,7 @@ function OtherActions(props: CatalogueProps): JSX.Element {
   const { draft, id } = props.catalogue.sale
   async function deleteDraft(): Promise<void> {
     if (!(await app.ask(t`Delete this draft and all its lots? This cannot be undone.`, t`Delete`))) return
-    await app.http.removeSale(id)
+    await apiOf(app.http).removeSale({ id })
     unsavedForms.clear()
     app.go(hashOf({ page: 'office' }))
   }

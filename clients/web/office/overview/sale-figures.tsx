@@ -6,7 +6,6 @@ import type { ProgressBody } from '../../../../protocol/office/billing/giving.ts
 import type { DoorBody } from '../../../../protocol/office/door.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
-import { getProgress } from '../../../core/billing/giving.ts'
 import { shortMoney } from '../../base/money-text.ts'
 import { isSaleroom } from '../../base/organisation.ts'
 import { hashOf, type SaleSection } from '../../base/route.ts'
@@ -37,7 +36,7 @@ interface FigureListProps extends SaleFiguresProps {
 
 export function SaleFigures(props: SaleFiguresProps): JSX.Element | null {
   const { sale, stage, zone } = props
-  const progress = useLive((http) => getProgress(http, sale.id), [sale.id]).data
+  const progress = useLive((http) => apiOf(http).showProgress({ id: sale.id }), [sale.id]).data
   const figures = useLive((http) => apiOf(http).showSaleFigures({ id: sale.id }), [sale.id]).data
   const trend = figures?.trend ?? []
   const chart = useModule(trend.length > 0, () => import('./trend-chart.tsx'))

@@ -3,6 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { RequestId, SaleId } from '../../../../protocol/ids.ts'
 import type { DuplicateBody, PersonBody } from '../../../../protocol/office/guests.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { newId, ProblemError } from '../../../core/index.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -53,7 +54,7 @@ export function AddPersonDialog(props: AddPersonProps): JSX.Element {
       ...(duplicates.value !== undefined && { allowDuplicate: true }),
     }
     try {
-      props.onAdded(await http.addPerson(person, key.value))
+      props.onAdded(await apiOf(http).addPerson({ body: person, idempotencyKey: key.value }))
     } catch (error) {
       if (!(error instanceof ProblemError) || error.problem.code !== 'likely_duplicate') blameField(error)
       forgetWarning()

@@ -6,7 +6,6 @@ import type { PreviewBody, PreviewItem } from '../../../../protocol/office/billi
 import { apiOf } from '../../../core/api/index.ts'
 import { cancelPledge } from '../../../core/billing/giving.ts'
 import type { HouseHttp } from '../../../core/index.ts'
-import { removeSaleBids } from '../../../core/live-sales.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Checkbox, Form, TextField } from '../../base/ui/form.tsx'
@@ -62,7 +61,7 @@ export function BlockForm({
     const { items = [] } = cancelsPledges.value ? (shown ?? (await readPreview(http, bidderId, saleId))) : {}
     await block(why)
     if (saleId !== undefined && removesBids.value)
-      await removeSaleBids(http, saleId, { bidderId, reason: t`Blocked`, ...why })
+      await apiOf(http).removeSaleBids({ id: saleId, body: { bidderId, reason: t`Blocked`, ...why } })
     for (const { id = '', kind, saleId: pledgedIn = '' } of items.filter(isPledge).filter(isRemoved))
       await cancelPledge(http, pledgedIn, { id, kind: kind === 'order' ? 'item' : 'donation' })
     await onDone()

@@ -1,8 +1,10 @@
 /** Imports a guest list: reads the file, shows what would happen to each row, and imports on confirmation. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
 import type { SaleId } from '../../../../protocol/ids.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { applyFixes, type Fixes } from '../../../spreadsheets/tables/fixes.ts'
 import { type GuestField, guestFields, mapGuestColumns } from '../../../spreadsheets/tables/guest-columns.ts'
 import type { GuestList } from '../../../spreadsheets/tables/guest-list.ts'
@@ -140,7 +142,7 @@ function Rows({ table, saleId }: { readonly table: FileTable; readonly saleId: s
         readGuests(applyFixes(table, fixes.value), columns, { dropsBadPhones: true, sharesAddresses: true }),
       )
       .catch(explain)
-    return { list, options, rows: await importGuests(http, list.guests, { ...options, dryRun: true }) }
+    return { list, options, rows: await importGuests(apiOf(http), list.guests, { ...options, dryRun: true }) }
   }, [options])
   const { list, rows = [] } = plan.data ?? {}
   const faults = [
@@ -185,7 +187,10 @@ function Outcome({ plan, isCurrent }: { readonly plan: Plan; readonly isCurrent:
     const onProgress = (done: number): void => {
       progress.value = done
     }
-    imported.value = { ...plan, rows: await importGuests(http, list.guests, { ...options, onProgress }) }
+    imported.value = {
+      ...plan,
+      rows: await importGuests(apiOf(http), list.guests, { ...options, onProgress }),
+    }
     progress.value = 0
   }
   const done = imported.value?.options === options ? imported.value : undefined

@@ -73,8 +73,8 @@ const filters = new Map<string, Filter>([
 /** Waiting requests come first. */
 async function loadGuests(http: HouseHttp, saleId: SaleId): Promise<Guest[]> {
   const [paddlePages, peoplePages] = await Promise.all([
-    allPages<number, PaddlesBody>((query) => http.paddles(saleId, query)),
-    allPages<string, PeopleBody>((query) => http.people({ ...query, saleId })),
+    allPages<number, PaddlesBody>((query) => apiOf(http).listPaddles({ id: saleId, query })),
+    allPages<string, PeopleBody>((query) => apiOf(http).listPeople({ query: { ...query, saleId } })),
   ])
   const people = new Map(peoplePages.flatMap((page) => page.people).map((person) => [person.id, person]))
   return paddlePages

@@ -5,6 +5,7 @@ import type { JSX } from 'preact'
 import { useEffect } from 'preact/hooks'
 import type { ListedPerson, PeopleBody, PersonBody } from '../../../../protocol/office/guests.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { type HouseHttp, ProblemError } from '../../../core/index.ts'
 import { allPages } from '../../base/all-pages.ts'
 import { messageOf } from '../../base/errors.ts'
@@ -39,7 +40,7 @@ export async function loadPeople(
   saleId: SaleBody['id'] | undefined,
 ): Promise<ListedPerson[]> {
   const pages = await allPages<string, PeopleBody>((query) =>
-    http.people({ ...query, ...(saleId && { saleId }) }),
+    apiOf(http).listPeople({ query: { ...query, ...(saleId && { saleId }) } }),
   )
   return pages.flatMap(({ people }) => people)
 }
@@ -119,10 +120,12 @@ export function InviteAllDialog({
     for (const guest of guests.slice(handled.value)) {
       if (!isOpen.value) return
       const body = addsConsent(guest) ? { ...inSale, texts: true as const } : inSale
-      await live.quickHttp.inviteBuyer(guest.id, body).catch((error: unknown) => {
-        if (!(error instanceof ProblemError) || error.problem.status >= 429) throw error
-        refusals.value = [...refusals.value, [guest, messageOf(error)]]
-      })
+      await apiOf(live.quickHttp)
+        .inviteBuyer({ id: guest.id, body })
+        .catch((error: unknown) => {
+          if (!(error instanceof ProblemError) || error.problem.status >= 429) throw error
+          refusals.value = [...refusals.value, [guest, messageOf(error)]]
+        })
       handled.value += 1
     }
   }

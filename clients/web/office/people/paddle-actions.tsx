@@ -27,7 +27,7 @@ export async function decidePaddle(
     status === 'refused' ||
     (await confirmDespiteDebts(app, holderOf(paddle), paddle.otherDebts, t`Approve anyway`))
   )
-    await app.http.admitBidder(sale.id, { bidderId: paddle.bidderId, status })
+    await apiOf(app.http).admitBidder({ id: sale.id, body: { bidderId: paddle.bidderId, status } })
 }
 
 interface LimitDialogProps {
@@ -47,7 +47,7 @@ export function LimitDialog({ sale, paddle, onClose }: LimitDialogProps): JSX.El
     const { bidderId } = paddle
     const latest = await apiOf(http).showPerson({ id: bidderId, query: { saleId: sale.id } })
     const { status } = latest.sale?.paddle ?? paddle
-    await http.admitBidder(sale.id, { bidderId, status, limit: read?.amount ?? null })
+    await apiOf(http).admitBidder({ id: sale.id, body: { bidderId, status, limit: read?.amount ?? null } })
     onClose()
   }
   return (

@@ -11,6 +11,7 @@ import { PersonLink } from '../../staff/person-link.tsx'
 import { Table } from '../../staff/table.tsx'
 import { paddleStatusWords } from '../paddle-statuses.ts'
 import './people.css'
+import { apiOf } from '../../../core/api/index.ts'
 import { type Live, useLive } from '../../base/ui/use-live.ts'
 import { useSettled } from '../../base/ui/use-settled.ts'
 import { tGuests } from '../../staff/house-words.ts'
@@ -34,11 +35,11 @@ export function usePeople(search: string, sale: SaleBody | undefined): People {
         ...(words !== '' && { q: words }),
         ...(sale && { saleId: sale.id }),
       }
-      let page = await http.people(query)
+      let page = await apiOf(http).listPeople({ query })
       const people = [...page.people]
       // A page of search results may be short or empty and still have a successor.
       while (page.next !== undefined && people.length < wanted.value) {
-        page = await http.people({ ...query, after: page.next })
+        page = await apiOf(http).listPeople({ query: { ...query, after: page.next } })
         people.push(...page.people)
       }
       return { ...page, people }

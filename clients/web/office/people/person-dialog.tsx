@@ -94,8 +94,8 @@ export function PaddleDialog(props: PersonProps & { readonly number?: number | u
     if (!(await confirmNumber(app, record, number))) return
 
     const bidderId = before?.bidderId ?? person.id
-    const { paddle } = await http
-      .admitBidder(sale.id, { bidderId, status: 'approved', ...change })
+    const { paddle } = await apiOf(http)
+      .admitBidder({ id: sale.id, body: { bidderId, status: 'approved', ...change } })
       .catch(blameField)
     onDone(t`${person.name} has paddle ${paddle}.`)
   }
@@ -132,9 +132,12 @@ export function BlockDialog(props: BlockProps): JSX.Element {
   const sale = sales.find(({ id }) => id === scope.value)
   async function block(why: { readonly reason?: string }): Promise<void> {
     const paddle = sale && (await findInSale(http, sale, person.id)).paddle
-    if (sale === undefined) await http.blockBidder({ bidderId: person.id, ...why })
+    if (sale === undefined) await apiOf(http).blockBidder({ body: { bidderId: person.id, ...why } })
     else
-      await http.admitBidder(sale.id, { bidderId: paddle?.bidderId ?? person.id, status: 'blocked', ...why })
+      await apiOf(http).admitBidder({
+        id: sale.id,
+        body: { bidderId: paddle?.bidderId ?? person.id, status: 'blocked', ...why },
+      })
   }
   const all = isOperator ? [['', t`All sales`] as const] : []
   return (
@@ -163,8 +166,8 @@ export async function unblock(
   sale: SaleBody | undefined,
   isOperator: boolean,
 ): Promise<void> {
-  if (isOperator || sale === undefined) await http.blockBidder({ bidderId, blocked: false })
+  if (isOperator || sale === undefined) await apiOf(http).blockBidder({ body: { bidderId, blocked: false } })
   const paddle = sale && (await findInSale(http, sale, bidderId)).paddle
   if (sale !== undefined && paddle?.status === 'blocked')
-    await http.admitBidder(sale.id, { bidderId: paddle.bidderId, status: 'approved' })
+    await apiOf(http).admitBidder({ id: sale.id, body: { bidderId: paddle.bidderId, status: 'approved' } })
 }

@@ -70,7 +70,9 @@ export function SwapPaddles({
   async function findGuest(field: keyof typeof typed): Promise<readonly [number, string]> {
     const number = readPaddle(typed[field], field)
     const page =
-      number === undefined ? undefined : await http.paddles(sale.id, { after: number - 1, limit: 1 })
+      number === undefined
+        ? undefined
+        : await apiOf(http).listPaddles({ id: sale.id, query: { after: number - 1, limit: 1 } })
     const holder = page?.paddles.find(({ paddle }) => paddle === number)
     if (holder === undefined) throw new FieldError(field, t`Enter the number of a paddle in this sale.`)
     return [holder.paddle, holder.name ?? holder.bidderId]

@@ -129,7 +129,10 @@ function listRecordActs({ app, dialogs, isOperator, may, profile: { id, name, re
     )
       return
     if (!(await confirmLocalLinks(app))) return
-    await app.http.inviteBuyer(id, { ...(sale && { saleId: sale.id }), ...(!isInvitable && { texts: true }) })
+    await apiOf(app.http).inviteBuyer({
+      id,
+      body: { ...(sale && { saleId: sale.id }), ...(!isInvitable && { texts: true }) },
+    })
     onDone(t`The invitation to ${name} is queued for sending.`)
   }
 

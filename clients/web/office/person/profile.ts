@@ -3,7 +3,6 @@ import type { CheckoutBuyerBody } from '../../../../protocol/office/billing/invo
 import type { PersonInSale, PersonOverviewBody } from '../../../../protocol/office/person-overview.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
-import { getCheckout } from '../../../core/billing/invoices.ts'
 import type { HouseHttp } from '../../../core/index.ts'
 import { ifMissing } from '../../base/buyer-panels.ts'
 import { InputError } from '../../base/errors.ts'
@@ -25,7 +24,11 @@ export interface Profile extends Omit<PersonOverviewBody, 'sale' | 'name'> {
 async function readAttendance(http: HouseHttp, inSale: PersonInSale): Promise<Attendance> {
   const [sale, checkouts] = await Promise.all([
     http.sale(inSale.id),
-    Promise.all(inSale.payerIds.map((payerId) => getCheckout(http, inSale.id, payerId))),
+    Promise.all(
+      inSale.payerIds.map((payerId) =>
+        apiOf(http).searchCheckout({ id: inSale.id, query: { bidderId: payerId } }),
+      ),
+    ),
   ])
   return { ...inSale, sale, bills: checkouts.flatMap(({ buyers }) => buyers) }
 }

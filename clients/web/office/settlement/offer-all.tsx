@@ -6,7 +6,7 @@ import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import { addCapped, type UnitPrice } from '../../../../protocol/money.ts'
 import type { PurchaseOffer } from '../../../../protocol/office/billing/resale.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
-import { listSaleOffers, makeOffer } from '../../../core/billing/resale.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { bidMoney } from '../../base/bid-money.ts'
 import { InputError, messageOf } from '../../base/errors.ts'
 import { money } from '../../base/money-text.ts'
@@ -125,9 +125,9 @@ function OfferAllForm({ sale, planned, onDone }: OfferAllFormProps): JSX.Element
     const { auctionId, bidderId, multiplier: quantity } = offer
     const price = computePrice(offer)
     if (made === undefined)
-      await makeOffer(app.http, auctionId, { bidderId, price, quantity, expiresInMs }).catch(
-        explainOfferFailure,
-      )
+      await apiOf(app.http)
+        .makeOffer({ id: auctionId, body: { bidderId, price, quantity, expiresInMs } })
+        .catch(explainOfferFailure)
     else if (made.price !== price) throw new InputError(t`Someone else has just offered this lot.`)
     unsent.value = unsent.value.filter((one) => one !== offer)
   }
@@ -135,7 +135,7 @@ function OfferAllForm({ sale, planned, onDone }: OfferAllFormProps): JSX.Element
   async function sendAll(): Promise<void> {
     if (chosen.length === 0) throw new InputError(t`Tick at least one lot.`)
     const expiresInMs = readHours(hours)
-    const { offers } = await listSaleOffers(app.http, sale.id)
+    const { offers } = await apiOf(app.http).listSaleOffers({ id: sale.id })
 
     refusals.value = {}
     for (const offer of chosen)

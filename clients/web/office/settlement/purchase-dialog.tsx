@@ -6,7 +6,6 @@ import { multiplierMax } from '../../../../protocol/auctions/multiplier.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { isAmount } from '../../../../protocol/money.ts'
 import { apiOf } from '../../../core/api/index.ts'
-import { correctPurchase, mergePaddles, voidPurchase } from '../../../core/billing/resale.ts'
 import { InputError } from '../../base/errors.ts'
 import { money } from '../../base/money-text.ts'
 import { t } from '../../base/text.ts'
@@ -140,7 +139,9 @@ function CorrectionForm({ catalogue: { lots, sale }, purchase, onClose }: Purcha
     }
     if (isEmpty(changes)) throw new InputError(t`Change the paddle number or the price.`)
     const request = { ...changes, reinvoice: true, reason: requireReason(reason) }
-    await sendOnce(request, (key) => correctPurchase(app.http, purchase.id, request, key))
+    await sendOnce(request, (key) =>
+      apiOf(app.http).correctPurchase({ id: purchase.id, body: request, idempotencyKey: key }),
+    )
     app.say(t`Lot ${purchase.lot} is corrected.`, 'good')
     onClose()
   }
@@ -185,7 +186,9 @@ function ValueForm({ catalogue: { sale }, purchase, onClose }: PurchaseProps): J
     const value = requireAmount('value', typed, sale.currency, 0)
     if (value === purchase.value) return onClose()
     const request = { value, reinvoice: true, reason: requireReason(reason) }
-    await sendOnce(request, (key) => correctPurchase(app.http, purchase.id, request, key))
+    await sendOnce(request, (key) =>
+      apiOf(app.http).correctPurchase({ id: purchase.id, body: request, idempotencyKey: key }),
+    )
     app.say(t`Lot ${purchase.lot} is corrected.`, 'good')
     onClose()
   }
@@ -206,7 +209,9 @@ function CancelForm({ purchase, onClose }: PurchaseProps): JSX.Element {
   const typed = useSignal('')
   async function cancel(): Promise<void> {
     const reason = requireReason(typed)
-    await sendOnce({ reason }, (key) => voidPurchase(app.http, purchase.id, reason, key))
+    await sendOnce({ reason }, (key) =>
+      apiOf(app.http).voidPurchase({ id: purchase.id, body: { reason }, idempotencyKey: key }),
+    )
     app.say(t`The purchase of lot ${purchase.lot} is cancelled.`, 'good')
     onClose()
   }
@@ -242,7 +247,9 @@ export function JoinDialog({
     const paddles = { from: requirePaddle('from', from), into: requirePaddle('into', into) }
     if (paddles.from === paddles.into) throw new FieldError('into', t`Enter two different paddle numbers.`)
     const request = { ...paddles, reason: requireReason(reason) }
-    const { created } = await sendOnce(request, (key) => mergePaddles(app.http, saleId, request, key))
+    const { created } = await sendOnce(request, (key) =>
+      apiOf(app.http).mergePaddles({ id: saleId, body: request, idempotencyKey: key }),
+    )
     app.say(t`Purchases moved to paddle ${paddles.into}: ${created.length}.`, 'good')
     onClose()
   }

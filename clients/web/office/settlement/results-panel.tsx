@@ -7,7 +7,7 @@ import { matchPerson } from '../../../../protocol/auctions/search.ts'
 import { addCapped } from '../../../../protocol/money.ts'
 import { judgePayment, type PaymentState } from '../../../../protocol/office/billing/invoice-terms.ts'
 import { isLotNumber } from '../../../../protocol/sales/lots.ts'
-import { listSaleOffers } from '../../../core/billing/resale.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { money } from '../../base/money-text.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
@@ -45,7 +45,7 @@ interface ResultsProps {
 export function SaleResults({ catalogue, zone, show }: ResultsProps): JSX.Element {
   const { sale, lots } = catalogue
   const results = useLive((http) => loadPurchases(http, sale.id), [sale.id])
-  const offers = useLive((http) => listSaleOffers(http, sale.id), [sale.id])
+  const offers = useLive((http) => apiOf(http).listSaleOffers({ id: sale.id }), [sale.id])
   const changed = useSignal<RecordedPurchase | undefined>(undefined)
   const search = useSignal('')
   const filter = useSignal<string>(show === belowReserveFilter ? show : '')

@@ -7,8 +7,6 @@ import type { SaleTotalsBody } from '../../../../protocol/office/billing/account
 import type { StatementBody, StatementsBody } from '../../../../protocol/office/billing/consignors.ts'
 import type { ProgressBody } from '../../../../protocol/office/billing/giving.ts'
 import { apiOf } from '../../../core/api/index.ts'
-import { fetchSaleTotals } from '../../../core/billing/accounts.ts'
-import { getProgress } from '../../../core/billing/giving.ts'
 import { messageOf } from '../../base/errors.ts'
 import { isCharity } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'
@@ -36,8 +34,8 @@ import { UnmatchedNames } from './unmatched-names.tsx'
 
 export function SettlementPage({ id }: { readonly id: SaleId }): JSX.Element {
   const may = useMay()
-  const progress = useLive((http) => getProgress(http, id), [id]).data
-  const totals = useLive((http) => fetchSaleTotals(http, id), [id])
+  const progress = useLive((http) => apiOf(http).showProgress({ id }), [id]).data
+  const totals = useLive((http) => apiOf(http).showSaleTotals({ id }), [id])
   const statements = useLive((http) => apiOf(http).listStatements({ id }), [id])
   const canMail = useHasMail()
   const showsStatements =

@@ -4,7 +4,7 @@ import type { JSX } from 'preact'
 import type { TaxedKind, TaxReportBody } from '../../../../protocol/office/billing/tax-report.ts'
 import { formatLocalDate } from '../../../../protocol/values/calendar.ts'
 import { buildPath } from '../../../core/api/call.ts'
-import { fetchTaxReport } from '../../../core/billing/accounts.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { locale, t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { FieldError, Form, TextField } from '../../base/ui/form.tsx'
@@ -47,7 +47,7 @@ export function TaxReportPanel({ zone }: { readonly zone: string }): JSX.Element
     report.value = undefined
     if (period.from === '' || period.from > period.to)
       throw new FieldError('from', t`Enter the first and the last day, in that order.`)
-    report.value = await fetchTaxReport(http, period)
+    report.value = await apiOf(http).showTaxReport({ query: period })
   }
   return (
     <Panel title={t`Tax report`}>

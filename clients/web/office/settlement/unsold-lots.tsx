@@ -5,7 +5,6 @@ import { matchPerson } from '../../../../protocol/auctions/search.ts'
 import type { PurchaseOffer } from '../../../../protocol/office/billing/resale.ts'
 import { isLotNumber } from '../../../../protocol/sales/lots.ts'
 import { apiOf } from '../../../core/api/index.ts'
-import { withdrawOffer } from '../../../core/billing/resale.ts'
 import { statusInWords } from '../../auction/auction-card.ts'
 import { unitMoney } from '../../base/bid-money.ts'
 import { money } from '../../base/money-text.ts'
@@ -243,7 +242,7 @@ export function OffersPanel({ saleId, offers, zone }: OffersProps): JSX.Element 
       amount: money(price, currency),
       effects: [t`The offer can no longer be accepted.`],
     })
-    if (isConfirmed) await withdrawOffer(http, id)
+    if (isConfirmed) await apiOf(http).withdrawOffer({ id })
   }
 
   if (offers.length === 0) return null

@@ -16,7 +16,7 @@ export function UpgradeNotice(): JSX.Element {
   async function upgrade(): Promise<void> {
     const question = t`Switch the new features on? After this, you cannot go back to the previous version of Martillo.`
     if (!(await app.ask(question, t`Switch on`))) return
-    await app.http.configureHouse({ features: 'all' })
+    await apiOf(app.http).configureHouse({ body: { features: 'all' } })
     app.say(t`The new features are on.`, 'good')
   }
 

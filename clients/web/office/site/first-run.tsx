@@ -2,6 +2,7 @@
 
 import type { ComponentChildren, JSX } from 'preact'
 import type { HouseSettings } from '../../../../protocol/http/http-answers.ts'
+import { apiOf } from '../../../core/api/index.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
@@ -30,7 +31,7 @@ function Card({
 }
 
 export function WelcomePage(): JSX.Element {
-  const house = useLive((http) => http.house())
+  const house = useLive((http) => apiOf(http).showHouse())
   return (
     <Card title={t`Your organisation`}>
       <Loaded from={house}>{({ settings }) => <OrganisationForm settings={settings} />}</Loaded>

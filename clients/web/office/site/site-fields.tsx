@@ -3,8 +3,8 @@
 import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { HouseSettings } from '../../../../protocol/http/http-answers.ts'
+import type { HttpRequestOf } from '../../../../protocol/http/http-bodies.ts'
 import type { ContactField } from '../../../../protocol/office/organisation.ts'
-import type { HouseHttp } from '../../../core/index.ts'
 import { messageOf } from '../../base/errors.ts'
 import { zoneName } from '../../base/local-moment.ts'
 import { organisation } from '../../base/organisation.ts'
@@ -16,6 +16,7 @@ import { type Edits, findChanges, isEmpty, isSame, useEdits } from '../../staff/
 import { listCurrencies, listTimeZones, SelectField } from '../../staff/parts.tsx'
 import { uploadLogo } from './logo-upload.ts'
 import './site.css'
+import { apiOf } from '../../../core/api/index.ts'
 
 /** The accent in tokens.css. */
 const defaultColour = '#12664f'
@@ -38,7 +39,7 @@ interface Site extends Pick<Edits<ReturnType<typeof formatSite>>, 'bind'> {
   readonly upload: Signal<Promise<void> | undefined>
   readonly isZoneSet: boolean
   /** Saves the edited fields and the suggestions, together with `others`. */
-  save(others?: Parameters<HouseHttp['configureHouse']>[0]): Promise<void>
+  save(others?: HttpRequestOf<'configureHouse'>): Promise<void>
 }
 
 /** `settings` must be live, so that a suggestion gives way to a colleague's choice. */
@@ -72,7 +73,7 @@ export function useSite(settings: HouseSettings): Site {
     }
     if (changes.colour === defaultColour) changes.colour = ''
 
-    if (!isEmpty(changes)) await http.configureHouse(changes)
+    if (!isEmpty(changes)) await apiOf(http).configureHouse({ body: changes })
     edits.clear()
     required.clear()
   }

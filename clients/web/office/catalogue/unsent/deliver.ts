@@ -9,6 +9,7 @@ import type { HttpRequestOf } from '../../../../../protocol/http/http-bodies.ts'
 import type { RequestId } from '../../../../../protocol/ids.ts'
 import type { CatalogueEntry } from '../../../../../protocol/sales/catalogue-answers.ts'
 import { lotIdOf } from '../../../../../protocol/sales/lots.ts'
+import { apiOf } from '../../../../core/api/index.ts'
 import { type HouseHttp, newId, ProblemError } from '../../../../core/index.ts'
 import type { App } from '../../../base/app.ts'
 import { InputError, messageOf } from '../../../base/errors.ts'
@@ -127,10 +128,12 @@ function chooseNumber(entry: UnsentLot, lots: readonly CatalogueEntry[]): Omit<A
 async function readRivals(http: HouseHttp, entry: UnsentLot): Promise<readonly CatalogueEntry[]> {
   const { attempt, lot, saleId, taken } = entry
   if (attempt === undefined && taken === undefined) {
-    const isUnused = await http.auctionTerms(lotIdOf(saleId, lot)).then(
-      () => false,
-      (error: unknown) => error instanceof ProblemError && error.problem.code === 'auction_not_found',
-    )
+    const isUnused = await apiOf(http)
+      .showTerms({ id: lotIdOf(saleId, lot) })
+      .then(
+        () => false,
+        (error: unknown) => error instanceof ProblemError && error.problem.code === 'auction_not_found',
+      )
     if (isUnused) return []
   }
   return (await loadTerms(http, saleId)).flatMap((page) => page.lots)
@@ -151,11 +154,11 @@ async function sendLot(app: App, seen: UnsentLot): Promise<void> {
   try {
     const request = await buildRequest(app, entry, attempt.number)
     if (app.session.state.name === 'closed') return
-    await app.http.createLot(
-      entry.saleId,
-      needsMark(entry) ? addMark(request, attempt) : request,
-      attempt.key,
-    )
+    await apiOf(app.http).createLot({
+      id: entry.saleId,
+      body: needsMark(entry) ? addMark(request, attempt) : request,
+      idempotencyKey: attempt.key,
+    })
   } catch (error) {
     // The server would have recognised a new attempt by its key. An earlier one stays, to be compared with that lot.
     const isTaken = error instanceof ProblemError && error.problem.code === 'auction_exists'
@@ -206,7 +209,7 @@ async function finishLot(http: HouseHttp, entry: UnsentLot, number: string): Pro
 
 async function attachPictures(http: HouseHttp, entry: UnsentPictures): Promise<void> {
   const { auctionId, before, reason } = entry
-  const terms = await http.auctionTerms(auctionId)
+  const terms = await apiOf(http).showTerms({ id: auctionId })
   const current = detailsOf(terms.item).images ?? []
 
   // The pictures that a colleague has added or removed meanwhile stay so.

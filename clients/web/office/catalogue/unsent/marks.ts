@@ -5,6 +5,7 @@
 import type { HttpRequestOf } from '../../../../../protocol/http/http-bodies.ts'
 import type { AuctionId } from '../../../../../protocol/ids.ts'
 import type { CatalogueEntry } from '../../../../../protocol/sales/catalogue-answers.ts'
+import { apiOf } from '../../../../core/api/index.ts'
 import type { HouseHttp } from '../../../../core/index.ts'
 import type { Attempt, UnsentLot } from './store.ts'
 
@@ -20,7 +21,7 @@ export function addMark(request: HttpRequestOf<'createLot'>, { key }: Attempt): 
 export const hasMark = (lot: CatalogueEntry, { key }: Attempt): boolean => lot.private?.[heading] === key
 
 export async function removeMark(http: HouseHttp, auctionId: AuctionId): Promise<void> {
-  const terms = await http.auctionTerms(auctionId)
+  const terms = await apiOf(http).showTerms({ id: auctionId })
   const { [heading]: mark, ...others } = terms.private ?? {}
   if (mark === undefined) return
 
