@@ -1,5 +1,5 @@
 // A marketplace that embeds an auction in its own page. It signs its users in itself, and requests their tokens from Martillo.
-// MARTILLO_TOKEN=… node examples/marketplace.mjs http://127.0.0.1:8080 AUCTION_ID 8090     (needs an operator token)
+// MARTILLO_TOKEN=… node examples/marketplace.mjs http://127.0.0.1:8080 AUCTION_ID 8090     (needs a backend's token)
 import { createServer } from 'node:http'
 
 const [house, auctionId, port = '8090'] = process.argv.slice(2)

@@ -69,9 +69,9 @@ describe('CLIENT30 the package of the client', () => {
   test('the examples of its README run as written', async () => {
     const house = await TestHouse.open()
     const examples = readExamples()
-    expect(examples).toHaveLength(4)
+    expect(examples).toHaveLength(3)
     const auctionId = await house.createAuction()
-    const outcomes = ['open null 100', 'winning', "[ 'A clock' ]", 'A clock']
+    const outcomes = ['open null 100', 'winning', 'A clock']
     for (const [at, code] of examples.entries()) {
       const file = join(folder, 'example.mjs')
       // CLIENT82: on Node, the package must bring its own class.

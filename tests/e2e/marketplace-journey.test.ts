@@ -2,11 +2,13 @@
  * A developer adds auctions to a site. The programs that run here are the code blocks of the quick start and the
  * marketplace guide, unchanged. The steps run in order and build on each other.
  */
+
 import { type ChildProcess, spawn } from 'node:child_process'
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Webhook } from 'standardwebhooks'
 import { afterAll, beforeAll, describe, expect } from 'vitest'
+import { apiOf } from '../../clients/core/api/index.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { hasChromium, type Page } from '../support/browser.ts'
 import { defineSteps, findButton, installInProject, Journey, waitForText } from '../support/journey.ts'
@@ -38,6 +40,7 @@ describe.runIf(hasChromium())('marketplace', () => {
   let payouts: ChildProcess | undefined
   let siteOutput = (): string => ''
   let env: NodeJS.ProcessEnv = userEnv
+  let operatorToken = ''
   let auctionId = ''
   let siteUrl = ''
   let ada: Page
@@ -95,10 +98,11 @@ describe.runIf(hasChromium())('marketplace', () => {
     removeFolder(installation)
   })
 
-  step('1. the installed server starts, and issues an operator’s token', async () => {
+  step('1. the installed server starts, and issues a backend’s token', async () => {
     await journey.startServer()
     env = { ...userEnv, MARTILLO_URL: journey.url, PORT: String(await freePort()) }
-    env['MARTILLO_TOKEN'] = await issueToken('--role', 'operator', '--subject', 'shop')
+    operatorToken = await issueToken('--role', 'operator', '--subject', 'owner')
+    env['MARTILLO_TOKEN'] = await issueToken('--role', 'backend', '--subject', 'shop')
   })
 
   step('2. the quick start’s site creates an auction and shows it to its user', async () => {
@@ -166,6 +170,38 @@ describe.runIf(hasChromium())('marketplace', () => {
     await journey.screenshot(await journey.visit('laptop', siteUrl), 'won-laptop')
   })
 
+  step('3. a winner does not pay, the next bidder declines, and the third buys the lot', async () => {
+    writeFileSync(
+      join(journey.folder, 'second-chance.mjs'),
+      readProgram('marketplace.md', 'second-chance.mjs'),
+    )
+    const backend = apiOf(houseHttp(journey.url, env['MARTILLO_TOKEN']))
+    const signIn = async (subject: string) =>
+      apiOf(
+        houseHttp(journey.url, (await backend.issueToken({ body: { subject, roles: ['bidder'] } })).token),
+      )
+
+    async function answer(subject: string, accept: boolean): Promise<void> {
+      const user = await signIn(subject)
+      const { offers } = await user.listBuyerOffers({ id: subject })
+      await user.answerPurchaseOffer({ id: offers[0]?.id ?? '', body: { accept } })
+    }
+
+    const { id } = await backend.createAuction({
+      body: { title: 'A digger', openingBid: 1_000, durationMs: 3_600_000 },
+    })
+    for (const [subject, amount] of Object.entries({ 'shop:cy': 2_000, 'shop:di': 3_000, 'shop:ed': 4_000 }))
+      await (await signIn(subject)).placeBid({ body: { auctionId: id, amount } })
+    await backend.closeAuction({ id })
+
+    expect(await run('second-chance.mjs', id)).toMatch(/^offered to shop:di /)
+    await answer('shop:di', false)
+    expect(await run('second-chance.mjs', id)).toBe('offered to shop:cy for 1000\n')
+    await answer('shop:cy', true)
+    await waitForWebhook('sold shop:cy')
+    expect(await run('sell.mjs', id)).toMatch(/: 1000 paid\n$/)
+  })
+
   step('4. two sellers are paid less 10%, by a site that only listens, across a crash', async () => {
     env['HOOK_PORT'] = String(await freePort())
     writeFileSync(join(journey.folder, 'payouts.mjs'), readProgram('marketplace.md', 'payouts.mjs'))
@@ -182,7 +218,7 @@ describe.runIf(hasChromium())('marketplace', () => {
   })
 
   step('4. the office shows the fee, the payouts and the webhook', async () => {
-    const office = await journey.visit('laptop', `${journey.url}/#/sign-in/${env['MARTILLO_TOKEN']}`)
+    const office = await journey.visit('laptop', `${journey.url}/#/sign-in/${operatorToken}`)
     await office.locator('a[href="#/office"]').first().waitFor({ state: 'attached' })
     await office.goto(`${journey.url}/#/office/consignors`)
     await office.getByRole('link', { name: 'Marketplace' }).click()

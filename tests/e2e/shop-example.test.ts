@@ -14,7 +14,7 @@ describe.runIf(hasChromium() && hasRegistry())('the example shop', () => {
   let journey: Journey
   let shop: ChildProcess | undefined
   let output = (): string => ''
-  let operatorToken = ''
+  let backendToken = ''
   let auctionId = ''
   let ada: Page
   let ben: Page
@@ -60,9 +60,9 @@ describe.runIf(hasChromium() && hasRegistry())('the example shop', () => {
   step('two users sign in and bid against each other', async () => {
     await journey.startServer()
     const martillo = join(folder, 'node_modules/.bin/martillo')
-    const args = ['token', '--role', 'operator', '--subject', 'shop', '--url', journey.url, '--json']
-    operatorToken = JSON.parse(await runProgram(martillo, args, journey.folder)).token
-    const env = { ...userEnv, MARTILLO_URL: journey.url, MARTILLO_TOKEN: operatorToken, PORT: '0' }
+    const args = ['token', '--role', 'backend', '--subject', 'shop', '--url', journey.url, '--json']
+    backendToken = JSON.parse(await runProgram(martillo, args, journey.folder)).token
+    const env = { ...userEnv, MARTILLO_URL: journey.url, MARTILLO_TOKEN: backendToken, PORT: '0' }
     shop = spawn('npm', ['start'], { cwd: folder, env, detached: true })
     const { stderr, stdout } = collect(shop)
     output = stdout
@@ -95,7 +95,7 @@ describe.runIf(hasChromium() && hasRegistry())('the example shop', () => {
   )
 
   step('the winner and the shop learn the result', async () => {
-    await houseHttp(journey.url, operatorToken).manage(auctionId, 'close')
+    await houseHttp(journey.url, backendToken).manage(auctionId, 'close')
     await waitForText(ada, 'You won')
     await expect.poll(output).toMatch(/"kind":"sold".*"bidderId":"shop:ada"/)
     await journey.screenshot(ada, 'won')

@@ -2,16 +2,19 @@ import assert from 'node:assert/strict'
 import { EventEmitter, once } from 'node:events'
 import { test } from 'node:test'
 import { connectHttp } from 'martillo/client'
+import { createApi } from 'martillo/client/api'
 import { startServer } from 'martillo/testing'
 import { openShop } from './shop.ts'
 
 test('only the shop’s users bid, and the shop learns who won', async (t) => {
   const { operatorToken, stop, url } = await startServer({ env: { MARTILLO_REGISTRATION_OPEN: 'false' } })
   t.after(stop)
+  const operator = createApi(connectHttp(url, operatorToken))
+  const { token: backendToken } = await operator.issueToken({ body: { subject: 'shop', roles: ['backend'] } })
   const events = new EventEmitter()
   const shop = await openShop({
     martilloUrl: url,
-    operatorToken,
+    backendToken,
     port: 0,
     onEvent: (event) => events.emit(event.kind, event),
   })
@@ -22,10 +25,10 @@ test('only the shop’s users bid, and the shop learns who won', async (t) => {
     const signedIn = await fetch(`${shop.url}/sign-in`, { method: 'POST', body, redirect: 'manual' })
     const headers = { cookie: signedIn.headers.get('set-cookie') ?? '' }
     const token = await (await fetch(`${shop.url}/token`, { method: 'POST', headers })).text()
-    await connectHttp(url, token).placeBid({ auctionId: shop.auctionId, amount })
+    await createApi(connectHttp(url, token)).placeBid({ body: { auctionId: shop.auctionId, amount } })
   }
 
-  await assert.rejects(connectHttp(url).registerBuyer({ name: 'Otto' }))
+  await assert.rejects(createApi(connectHttp(url)).registerBuyer({ body: { name: 'Otto' } }))
   await assert.rejects(bid('ada', 'a guess', 12_000))
 
   const outbid = once(events, 'outbid')
@@ -34,6 +37,6 @@ test('only the shop’s users bid, and the shop learns who won', async (t) => {
   assert.equal((await outbid)[0].bidderId, 'shop:ada')
 
   const sold = once(events, 'sold')
-  await connectHttp(url, operatorToken).manage(shop.auctionId, 'close')
+  await createApi(connectHttp(url, backendToken)).closeAuction({ id: shop.auctionId })
   assert.equal((await sold)[0].bidderId, 'shop:ben')
 })

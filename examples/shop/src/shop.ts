@@ -11,8 +11,8 @@ import { findUser, signIn } from './users.ts'
 
 export interface ShopOptions {
   readonly martilloUrl: string
-  /** It must never reach a browser. */
-  readonly operatorToken: string
+  /** A token with the role `backend`. It must never reach a browser. */
+  readonly backendToken: string
   readonly port: number
   /** An event can arrive twice, with the same `id`. */
   readonly onEvent: (event: SiteEvent) => void
@@ -31,15 +31,15 @@ export interface PageData {
   readonly userName: string | undefined
 }
 
-export async function openShop({ martilloUrl, onEvent, operatorToken, port }: ShopOptions): Promise<Shop> {
+export async function openShop({ backendToken, martilloUrl, onEvent, port }: ShopOptions): Promise<Shop> {
   const server = createServer().listen(port, '127.0.0.1')
   await once(server, 'listening')
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
 
-  const martillo = connectHttp(martilloUrl, operatorToken)
+  const api = createApi(connectHttp(martilloUrl, backendToken))
   const lot = { title: 'A ship’s clock', openingBid: 10_000, durationMs: 3_600_000 }
-  const { id: auctionId } = await martillo.createAuction(lot)
-  const { secret = '' } = await createApi(martillo).addSiteWebhook({
+  const { id: auctionId } = await api.createAuction({ body: lot })
+  const { secret } = await api.addSiteWebhook({
     body: { url: `${url}/webhook`, kinds: ['sold', 'unsold', 'outbid'] },
   })
 
@@ -54,7 +54,8 @@ export async function openShop({ martilloUrl, onEvent, operatorToken, port }: Sh
       case 'POST /token': {
         if (user === undefined) return response.writeHead(401).end()
         const bidder = { subject: `shop:${user.id}`, name: user.name, ttlSeconds: 3_600 }
-        return response.end((await martillo.issueToken({ ...bidder, roles: ['bidder'] })).token)
+        const { token } = await api.issueToken({ body: { ...bidder, roles: ['bidder'] } })
+        return response.end(token)
       }
       case 'POST /webhook':
         onEvent(readWebhook(secret, await text(request), request.headers))
