@@ -8,6 +8,20 @@ import { platform } from '../../core/platform.ts'
 import { featuresOn } from './features.ts'
 import { type NewerField, refuseNewerFields } from './newer-fields.ts'
 
+const itemMembers = [
+  'description',
+  'estimate',
+  'estimate.high',
+  'estimate.low',
+  'images',
+  'images.alt',
+  'images.height',
+  'images.thumbnail',
+  'images.url',
+  'images.width',
+  'provenance',
+]
+
 /** The newer fields and queries that the previous release may ignore, by the reason why no page suffers from that. */
 const harmless: Record<string, readonly string[]> = {
   'A page sends it only after a refusal that the previous release does not give': [
@@ -20,6 +34,11 @@ const harmless: Record<string, readonly string[]> = {
     'POST /marketplace/webhooks skip',
   ],
   'The previous release still revokes the person whom the page named': ['POST /tokens/revoke matchedBy'],
+  'The previous release stores the whole `item`, although it does not describe its members': [
+    'POST /auctions',
+    'PATCH /auctions/{id}',
+    'POST /sales/{id}/lots',
+  ].flatMap((route) => itemMembers.map((member) => `${route} item.${member}`)),
   'No page sends it': [
     'PUT /sales/{id}/staff/{subject} asId',
     'POST /auctions/{id}/close unlessReconnecting',
