@@ -154,6 +154,10 @@ export function registerResaleVerbs(program: Command, sale: Command, lot: Comman
     .option('--later-sales', 'change later sales instead of this one')
   define(exempt, io, 'sale exempt SALE BIDDER', setExempt)
 
+  registerOfferCommands(program, io)
+}
+
+function registerOfferCommands(program: Command, io: Io): void {
   const offer = program.command('offer').description('list and answer offers of lots after the sale')
   const list = offer.command('list <id>').description('list the offers of a sale or an auction')
   define(list, io, 'offer list SALE', listOffers)

@@ -56,7 +56,6 @@ function manifest(): object {
       '*': {
         api: ['./types/clients/core/api/index.d.ts'],
         billing: ['./types/clients/core/billing/index.d.ts'],
-        live: ['./types/clients/core/live-sales.d.ts'],
       },
     },
     files: [

@@ -47,12 +47,12 @@ const floating = 'async function late(): Promise<void> {}\nexport function start
 const byPath = [
   "app.http.get<Body>('/sales')",
   "target.http(token).send('POST', path)",
-  "this.#http.direct(id, 'open', {})",
+  "this.#http.call('POST', path)",
   "http.text('/metrics')",
 ]
 const typed = [
   'apiOf(http).listSales()',
-  'http.sendTestMail(body)',
+  'http.registerBuyer(body)',
   "http.bytes(buildPath('/tax-report/file', {}))",
   "params.get('id')",
 ]

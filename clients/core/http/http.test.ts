@@ -90,7 +90,7 @@ describe('HouseHttp', () => {
     expect(calls[0]?.headers).not.toHaveProperty('idempotency-key')
   })
 
-  it('takes a key for manage and extend, and a number as the extension', async () => {
+  it('sends the caller’s key with a close and an extension', async () => {
     const { http, calls } = house({ status: 200, body: {} }, { status: 200, body: {} })
     await http.manage('a' as AuctionId, 'pause', {}, 'first' as RequestId)
     await apiOf(http).extendAuction({
