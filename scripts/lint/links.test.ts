@@ -64,6 +64,7 @@ const placeholders = new Set([
   'x.test.ts',
   'kebab-case.ts',
   'martillo.v1.json',
+  'second-chance.mjs',
   'sell.mjs',
   'site.mjs',
   'payouts.mjs',
