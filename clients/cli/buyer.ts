@@ -143,12 +143,13 @@ async function revokeTokens(target: Target, options: RevokeOptions, io: Io): Pro
   const isExact = subject === undefined || options.asId
   const id = isExact ? subject : await chooseSubject(io, subject, () => tryOut(subject))
 
-  const revoked = await apiOf(http).revokeTokens({ body: {
-    ...(options.asId && { asId: true }),
-    ...(id !== undefined && { subject: id }),
-    ...(subject !== undefined && id !== subject && { matchedBy: subject }),
-    ...(outside !== undefined && { outsideSubject: outside }),
-},
+  const revoked = await apiOf(http).revokeTokens({
+    body: {
+      ...(options.asId && { asId: true }),
+      ...(id !== undefined && { subject: id }),
+      ...(subject !== undefined && id !== subject && { matchedBy: subject }),
+      ...(outside !== undefined && { outsideSubject: outside }),
+    },
   })
   if (subject !== undefined && revoked.matched === undefined) await warnOfNamesakes(io, http, subject)
   if (target.isJson) return printJson(io, revoked)

@@ -1967,7 +1967,7 @@ ReadMoneyEventsResponse = TypedDict("ReadMoneyEventsResponse", {
     "isEnd": bool,
 })
 
-_AddSiteWebhookResponse_stuck = TypedDict("_AddSiteWebhookResponse_stuck", {
+_ListSiteWebhooksResponse_webhooks_stuck = TypedDict("_ListSiteWebhooksResponse_webhooks_stuck", {
     "eventId": str,
     "kind": str,
     "saleId": str,
@@ -1976,15 +1976,13 @@ _AddSiteWebhookResponse_stuck = TypedDict("_AddSiteWebhookResponse_stuck", {
     "lastError": str,
 })
 
-AddSiteWebhookResponse = TypedDict("AddSiteWebhookResponse", {
+_ListSiteWebhooksResponse_webhooks = TypedDict("_ListSiteWebhooksResponse_webhooks", {
     "id": str,
     "url": str,
     "kinds": NotRequired[list[Literal['sold', 'unsold', 'outbid', 'offer_declined', 'offer_expired', 'purchase_recorded', 'purchase_voided', 'invoice_issued', 'invoice_credited', 'payment_recorded', 'payment_undone', 'refund_recorded', 'refund_undone', 'payout_recorded', 'payout_undone', 'repayment_recorded', 'repayment_undone']]],
-    "secret": NotRequired[str],
     "failures": int,
     "lastError": NotRequired[str],
-    "stuck": NotRequired[list[_AddSiteWebhookResponse_stuck]],
-    "ignoredFields": NotRequired[list[str]],
+    "stuck": NotRequired[list[_ListSiteWebhooksResponse_webhooks_stuck]],
 })
 
 ListSiteWebhooksResponse = TypedDict("ListSiteWebhooksResponse", {
@@ -2000,9 +1998,10 @@ AddSiteWebhookRequest = TypedDict("AddSiteWebhookRequest", {
 AddSiteWebhookResponse = TypedDict("AddSiteWebhookResponse", {
     "id": str,
     "url": str,
-    "kinds": NotRequired[list[Literal['sold', 'unsold', 'outbid', 'purchase_recorded', 'purchase_voided', 'invoice_issued', 'invoice_credited', 'payment_recorded', 'payment_undone', 'refund_recorded', 'refund_undone', 'payout_recorded', 'payout_undone', 'repayment_recorded', 'repayment_undone']]],
+    "kinds": NotRequired[list[Literal['sold', 'unsold', 'outbid', 'offer_declined', 'offer_expired', 'purchase_recorded', 'purchase_voided', 'invoice_issued', 'invoice_credited', 'payment_recorded', 'payment_undone', 'refund_recorded', 'refund_undone', 'payout_recorded', 'payout_undone', 'repayment_recorded', 'repayment_undone']]],
     "failures": int,
     "lastError": NotRequired[str],
+    "stuck": NotRequired[list[_ListSiteWebhooksResponse_webhooks_stuck]],
     "secret": str,
     "ignoredFields": NotRequired[list[str]],
 })
