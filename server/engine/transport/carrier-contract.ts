@@ -464,15 +464,6 @@ export function carrierContract(openEdge: OpenEdge): void {
       expect(await raw(edge.port, `${socket}${keys}`, 'GET ')).toMatch(/^HTTP\/1\.1 200 /)
     })
 
-    test.for(['Upgrade', 'Connection', 'Sec-WebSocket-Version'])(
-      'EDGE9 a handshake whose %s header a proxy has dropped is a plain request',
-      async (name) => {
-        const { edge } = await open({ http: () => ok })
-        const request = upgradeRequest().replace(new RegExp(`^${name}: .*\r\n`, 'im'), '')
-        expect(await raw(edge.port, request, '\r\n\r\n')).toMatch(/^HTTP\/1\.1 200 /)
-      },
-    )
-
     test.for(['100-continue', '100-Continue', '100-CONTINUE'])(
       'EDGE9 a client that expects %s is asked for its body, and keeps its connection',
       async (expectation) => {

@@ -26,7 +26,6 @@ import { toListenError } from './listen-error.ts'
 import { sendBody, sendStream } from './node-body.ts'
 import { NodeSocket, type NodeSocketContext, Topics } from './node-socket.ts'
 import {
-  asksForWebSocket,
   type BodyRead,
   type Edge,
   type EdgeHandlers,
@@ -462,7 +461,9 @@ function isWebSocketRequest(message: IncomingMessage, socketPath: string): boole
     [socketPath, `${socketPath}/`].includes(requestOf(message).path) &&
     headers.host !== undefined &&
     headers['transfer-encoding'] === undefined &&
-    asksForWebSocket((name) => String(headers[name] ?? ''))
+    headers.upgrade?.toLowerCase() === 'websocket' &&
+    /^[+/0-9A-Za-z]{22}==$/.test(headers['sec-websocket-key'] ?? '') &&
+    (headers['sec-websocket-version'] === '13' || headers['sec-websocket-version'] === '8')
   )
 }
 

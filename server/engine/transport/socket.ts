@@ -81,16 +81,6 @@ export const keptHeaders = [
 ] as const
 export type KeptHeader = (typeof keptHeaders)[number]
 
-/** Whether a request's headers ask for a WebSocket. A proxy that cannot carry one drops some of them, and passes the others. */
-export function asksForWebSocket(header: (name: string) => string): boolean {
-  return (
-    header('upgrade').toLowerCase() === 'websocket' &&
-    /(^|,)\s*upgrade\s*(,|$)/i.test(header('connection')) &&
-    /^[+/0-9A-Za-z]{22}==$/.test(header('sec-websocket-key')) &&
-    ['13', '8'].includes(header('sec-websocket-version'))
-  )
-}
-
 export interface HttpAnswer {
   readonly status: number
   readonly headers: Readonly<Record<string, string>>

@@ -28,7 +28,7 @@ import type {
   HttpRequest,
   Socket,
 } from './socket.ts'
-import { asksForWebSocket, hangUpCheckMs, isAnonymousRead, keptHeaders, ListenError } from './socket.ts'
+import { hangUpCheckMs, isAnonymousRead, keptHeaders, ListenError } from './socket.ts'
 import type { TlsPair } from './tls-files.ts'
 import type {
   Native,
@@ -154,15 +154,6 @@ function guard<SocketSession>(
 const addressText = new TextDecoder()
 const kept: ReadonlySet<string> = new Set(keptHeaders)
 const framingHeaders = ['content-length', 'transfer-encoding'] as const
-
-/** The library's own lookup returns only the first of a repeated header. */
-function readHeader(request: NativeRequest, wanted: string): string {
-  const values: string[] = []
-  request.forEach((name, value) => {
-    if (name === wanted) values.push(value)
-  })
-  return values.join(', ')
-}
 
 /** One HTTP request and its response. `request` is a copy, because the native request is invalid once the handler returns. */
 class NativeExchange<SocketSession> implements HttpExchange {
@@ -587,9 +578,6 @@ function socketBehavior<SocketSession>(
     idleTimeout: options.idleTimeoutSeconds,
     sendPingsAutomatically: false,
     upgrade: (response, request, context) => {
-      // The library looks only at `Sec-WebSocket-Key`. Yielding passes the request on to the HTTP handler.
-      if (!asksForWebSocket((name) => readHeader(request, name))) return void request.setYield(true)
-
       const exchange = new NativeExchange(response, request, handlers, options.clock)
       if (exchange.isRefused) return
       const key = exchange.request.header('sec-websocket-key')
