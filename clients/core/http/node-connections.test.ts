@@ -5,6 +5,7 @@ import type { AuctionId, RequestId } from '../../../protocol/ids.ts'
 import type { Fetch } from '../ports.ts'
 import { Failover } from './failover.ts'
 import { HouseHttp } from './http.ts'
+import { takeNewPool } from './node-connections.ts'
 
 interface Sent {
   readonly pool: string
@@ -101,4 +102,9 @@ it('CLIENT60, CLIENT82 a slow probe costs neither the kept connections nor the s
 
   expect(failover.url).toBe(url)
   expect(await findPool(connect(url))).toBe(kept)
+})
+
+it('CLIENT82 a burst of copies returns to no pool whose connection may still be kept', () => {
+  const pools = Array.from({ length: 200 }, () => takeNewPool('https://burst.example'))
+  expect(new Set(pools).size).toBe(200)
 })

@@ -17,8 +17,8 @@ interface Dispatcher {
 
 /** By a server's base URL, the pool that its requests use. A server that is not listed uses pool 0. */
 const keptPools = new Map<string, number>()
-/** The pools are used round-robin. One that is not in use closes its idle connections within seconds. */
-const poolCount = 16
+/** The pools are used round-robin. An unused one closes its connections within seconds, and a burst of copies must not return to it sooner. */
+const poolCount = 256
 let newestPool = 0
 
 export const findKeptPool = (base: string): number => keptPools.get(base) ?? 0
