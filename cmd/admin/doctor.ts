@@ -252,7 +252,7 @@ export async function examine(options: DoctorOptions, shell: Shell): Promise<voi
   }))
   for (const { name, state, text } of findings)
     print(shell, options, {
-      text: `${marks[state]}  ${name.padEnd(12)}${text}`,
+      text: `${marks[state]}  ${name.padEnd(11)} ${text}`,
       facts: { name, state, text },
     })
   const faults = findings.filter(({ state }) => state === 'fault').length
