@@ -209,7 +209,7 @@ describe('WIRE22 bodies that are refused', () => {
     [
       'issueToken',
       { subject: 'bob', roles: ['root'] },
-      'roles.0 must be one of bidder, seller, operator, reader, auditor, bookkeeper',
+      'roles.0 must be one of bidder, seller, operator, reader, auditor, bookkeeper, backend',
     ],
     ['issueToken', { subject: 'bob', roles: [] }, 'roles must name at least one role'],
   ] as const)('%s %j', (name, body, message) => {
