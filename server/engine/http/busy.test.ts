@@ -33,6 +33,7 @@ describe.each(Object.entries(bodies))('POST %s', (wanted, fields) => {
     const context = {
       arrivals: { stamp: () => undefined },
       config: {},
+      keyedCancels: { isOn: () => true },
       prover: new Prover(cluster, clock),
       clientLimits: { bid: () => 0, worked: () => {} },
       backlog,
