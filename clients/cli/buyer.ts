@@ -128,6 +128,15 @@ function registerRevoke(program: Command, io: Io): void {
     .action((options: RevokeOptions) => revokeTokens(new Target(options, io), options, io))
 }
 
+/** A revocation cannot tell which of a backend's changes were honest. */
+const afterBackendLines = [
+  "this backend's users are signed out, and the webhooks and push subscriptions that they saved have stopped.",
+  'if its token leaked, check what stays:',
+  "  users' e-mail addresses and phone numbers, because a changed one signs its holder in",
+  "  users' postal addresses, bids and listings",
+  '  blocks, erasures, the fee, and recorded payments, refunds and payouts',
+]
+
 async function revokeTokens(target: Target, options: RevokeOptions, io: Io): Promise<void> {
   const { subject, outside, all } = options
   if ([subject, outside, all].filter((given) => given !== undefined).length !== 1)
@@ -156,8 +165,12 @@ async function revokeTokens(target: Target, options: RevokeOptions, io: Io): Pro
 
   const whose = subject === undefined ? revoked.subject : describeMatch(subject, revoked.matched)
   printLine(io, `revoked the tokens of ${whose ?? 'everybody'}`)
+  if (revoked.isBackend) for (const line of afterBackendLines) printLine(io, line)
   if (revoked.siteWebhooks === undefined) return
-  printLine(io, "the site's webhooks go on, and an operator's token can add one. Check that these are yours:")
+  printLine(
+    io,
+    "the site's webhooks go on, and an operator's or a backend's token can add one. Check that these are yours:",
+  )
   for (const { id, url } of revoked.siteWebhooks) printLine(io, `  ${id}  ${plain(url)}`)
 }
 

@@ -116,3 +116,8 @@ test('NAMED2 unblocking an address that matches nobody says so', async () => {
   expect(code).toBe(1)
   expect(stderr).toContain('nobody has this id, e-mail address')
 })
+
+test('PERMIT16 revoking a backend names the changes that stay', async () => {
+  await house.call(house.operatorToken, 'issueToken', { body: { subject: 'shop', roles: ['backend'] } })
+  expect((await run(['revoke', '--subject', 'shop'])).stdout).toContain('e-mail addresses and phone numbers')
+})

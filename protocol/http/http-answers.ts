@@ -72,6 +72,12 @@ export const tokensRevoked = z.strictObject({
   matched: matchedPerson,
   revoked: z.boolean().describe('`false` only for a dry run'),
   siteWebhooks: webhooksToCheck,
+  isBackend: z
+    .literal(true)
+    .exactOptional()
+    .describe(
+      "The subject has had a backend's token. Its changes to users' details, lots, the fee and money stay, so check them",
+    ),
 })
 export type TokensRevokedBody = z.infer<typeof tokensRevoked>
 

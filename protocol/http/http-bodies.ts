@@ -408,7 +408,8 @@ export const httpBodies = {
     })
     .describe(
       'Revokes the tokens of one subject, of one identity-provider subject, or of everyone, that were ' +
-        'issued up to `issuedUntil` (epoch ms; default: now)',
+        'issued up to `issuedUntil` (epoch ms; default: now). The tokens that a backend issued with them end too. ' +
+        "Its users' webhooks stop only without `issuedUntil`, so give no time after a leak",
     ),
 } as const
 

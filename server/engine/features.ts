@@ -1,6 +1,6 @@
 /** The engine's own topics and HTTP operations: auctions and bids, the exchange, streams, the ledger, tokens and the deployment. */
 
-import { tokenRules } from './access/backend-rules.ts'
+import { backendRules } from './access/backend-rules.ts'
 import { createEnginePolicy } from './access/rules.ts'
 import { tokenHandlers } from './access/token-routes.ts'
 import { bidHandlers } from './auctions/bid-routes.ts'
@@ -37,5 +37,5 @@ export const engineFeatures = [
     policy: ({ clientLimits, tokens }: Engine) => createEnginePolicy(clientLimits, tokens),
     topics: engineTopics,
   },
-  { routes: [tokenHandlers], policy: () => ({ rules: tokenRules }) },
+  { routes: [tokenHandlers], policy: () => ({ rules: backendRules }) },
 ] as const satisfies readonly Feature<EngineWithOffice>[]

@@ -470,6 +470,7 @@ describe('the link on the wire', () => {
       salesOfBidder: { groupId: group(1), bidderId: 'bob' as SubjectId },
       salesOfSeller: { groupId: group(1), sellerId: 'sam' as SubjectId },
       operatorIds: {},
+      roleHolders: {},
       singleItems: { groupId: 0 as never, hasEnded: true, before: 300, limit: 50 },
       pledge: { bookId: 'spring', id: 'spring:l4' },
       pledges: { bookId: 'spring', kind: 'item', payerId: 'bob' as SubjectId, after: 7 },

@@ -7,22 +7,45 @@ import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { Role } from '../../../protocol/socket/server-frames.ts'
 import { encodeUserId } from '../../../protocol/user-ids.ts'
+import { reads } from '../../../state-cluster/engine.ts'
 import { problemAnswer } from '../http/answers.ts'
 import { invalid } from '../http/call-parts.ts'
 import type { Call } from '../http/route.ts'
 import { isFeatureOn } from './features.ts'
 import { isHouseId, refuseHouseId } from './house-ids.ts'
 import { may } from './policy.ts'
-import { invitedPrefix } from './revoked.ts'
+import { firstGroup, invitedPrefix } from './revoked.ts'
 import { type Rules, refuseRole, type Verdict } from './rules.ts'
 
 const userRoles: readonly Role[] = ['bidder', 'seller']
 
-const isConfined = ({ identity }: Call): boolean => !may(identity, 'staff.manage')
+const isConfined = ({ identity }: Call): boolean =>
+  may(identity, 'tokens.manage') && !may(identity, 'staff.manage')
 
-/** Refuses a backend's request that names one of the house's ids, or nobody. */
+/** A site chooses its users' ids, so an id is a user's unless the state knows it as staff's or a backend's. */
+async function isUser(call: Call, subject: SubjectId): Promise<boolean> {
+  const { cluster } = call
+  const [isOfHouse, roleHolders, { earlierSellers }] = await Promise.all([
+    isHouseId(call, subject),
+    cluster.read(reads.roleHolders, {}),
+    cluster.read(reads.house, { groupId: firstGroup(cluster) }),
+  ])
+  const staffIds = [...roleHolders.map(([id]) => id), ...(earlierSellers?.operatorIds ?? [])]
+  return !isOfHouse && !staffIds.includes(subject)
+}
+
+/** The one rule for whom a backend may act on: a single user of its site. It lets every other caller pass. */
 export async function refuseUnlessUser(call: Call, subject: SubjectId | undefined): Promise<Verdict> {
-  if (!isConfined(call) || (subject !== undefined && !(await isHouseId(call, subject)))) return undefined
+  if (!isConfined(call)) return undefined
+
+  // The id of a merged record leads to the person who was kept.
+  const keptId = call.target?.matched?.id
+  if (
+    subject !== undefined &&
+    (await isUser(call, subject)) &&
+    (keptId === undefined || (await isUser(call, keptId)))
+  )
+    return undefined
   return refuseRole(
     "a backend can do this only for a user of its site, and not for the house's staff or for everybody",
   )
@@ -58,8 +81,11 @@ async function refuseNewBackend(
   })
 }
 
-export const tokenRules = {
+/** Every act of a backend on a person. The marketplace adds `saveSeller`. */
+export const backendRules = {
   issueToken: refuseIssuing,
   revokeTokens: async (call, { matchedBy, subject }) =>
     (await refuseUnlessUser(call, subject)) ?? (await refuseUnlessUser(call, matchedBy ?? subject)),
+  blockBidder: (call, { bidderId }) => refuseUnlessUser(call, bidderId),
+  removeBuyer: (call) => refuseUnlessUser(call, call.params['id'] as SubjectId),
 } satisfies Rules

@@ -2,13 +2,21 @@
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { Cluster } from '../../../state-cluster/engine.ts'
-import type { IssuedToken, Tokens } from '../auth/auth.ts'
+import type { Identity, IssuedToken, Tokens } from '../auth/auth.ts'
 import { subjectOf } from '../auth/caller.ts'
 import { problemAnswer } from '../http/answers.ts'
 import { identityOf, senderOf } from '../http/call-parts.ts'
 import type { Call } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
-import { awaitRevoked, dateAfter, firstGroup, isRevoked, readRevoked, revokedAnswer } from './revoked.ts'
+import {
+  awaitRevoked,
+  dateAfter,
+  firstGroup,
+  isFromBackend,
+  isRevoked,
+  readRevoked,
+  revokedAnswer,
+} from './revoked.ts'
 
 export const tooManyRevoked = "too many subjects have revoked tokens: revoke everyone's tokens first"
 
@@ -18,8 +26,15 @@ export async function endSessions(
   subject: SubjectId,
   by: ReturnType<typeof senderOf>,
   kind: 'devices' | 'role' = 'devices',
+  caller?: Identity,
 ): Promise<HttpAnswer | undefined> {
-  const reply = await cluster.propose(firstGroup(cluster), { type: 'revoke_tokens', subject, by, kind })
+  const reply = await cluster.propose(firstGroup(cluster), {
+    type: 'revoke_tokens',
+    subject,
+    by,
+    kind,
+    ...(caller && isFromBackend(caller) && { isFromBackend: true }),
+  })
   return reply.ok ? undefined : problemAnswer(reply.code, { detail: tooManyRevoked })
 }
 
@@ -39,7 +54,7 @@ export async function replaceOwnTokens(
   const caller = identityOf(call)
   const subject = subjectOf(caller)
   if (isRevoked(await awaitRevoked(cluster), caller)) return revokedAnswer()
-  const refusal = await endSessions(cluster, subject, senderOf(call, undefined))
+  const refusal = await endSessions(cluster, subject, senderOf(call, undefined), 'devices', caller)
   if (refusal !== undefined) return refusal
 
   const after = await readRevoked(cluster)

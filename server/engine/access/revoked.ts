@@ -58,14 +58,24 @@ export const toSponsor = (revoked: RevokedTokens, id: SubjectId): Sponsor | unde
   id.startsWith(invitedPrefix) ? { id, seen: findNewestSerial(revoked) } : undefined
 
 /** A backend sponsors every token that it issues, so that revoking a leaked backend's token ends those too. */
-export const toBackendSponsor = (revoked: RevokedTokens, id: SubjectId): Sponsor => ({
-  id,
+export const toBackendSponsor = (revoked: RevokedTokens, backend: Identity): Sponsor => ({
+  id: subjectOf(backend),
   seen: findNewestSerial(revoked),
+  issuedAtMs: backend.issuedAtMs,
 })
 
 /** Only invited staff and backends are sponsors, and no backend has the id of invited staff. Renewals and device links keep the sponsor. */
 export const isFromBackend = ({ sponsor }: Identity): boolean =>
   sponsor !== undefined && !sponsor.id.startsWith(invitedPrefix)
+
+/** A field for the commands that save a buyer's webhook, so that the webhook stops when the backend is revoked. */
+export function nameBackend(identity: Identity | undefined): {
+  readonly backend?: { readonly id: SubjectId; readonly issuedAtMs: number }
+} {
+  const sponsor = identity?.sponsor
+  if (sponsor?.issuedAtMs === undefined) return {}
+  return { backend: { id: sponsor.id, issuedAtMs: Math.floor(sponsor.issuedAtMs) } }
+}
 
 export { invitedPrefix } from '../../../protocol/ids.ts'
 

@@ -6,7 +6,7 @@ import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { decodeUserId, encodeUserId, isEncodedUserId } from '../../../protocol/user-ids.ts'
 import { readDescription } from '../../../protocol/values/person-description.ts'
-import type { Cluster } from '../../../state-cluster/engine.ts'
+import { type Cluster, reads } from '../../../state-cluster/engine.ts'
 import { actsForHouse, hasRole, type Identity, type Tokens } from '../auth/auth.ts'
 import { subjectOf } from '../auth/caller.ts'
 import { isOutside, outsideSubject } from '../auth/outside.ts'
@@ -16,6 +16,7 @@ import { identityOf, invalid, propose, senderOf } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { replaceOwnTokens } from './end-sessions.ts'
+import { isFeatureOn } from './features.ts'
 import {
   awaitRevoked,
   firstGroup,
@@ -67,6 +68,7 @@ async function issueToken(
   const startedMs = clock.nowMs()
   // The state then keeps the subject as one of the house's ids.
   const isForOperator = roles.includes('operator') || roles.includes('backend')
+  const tokenRole = await findRoleToNote(cluster, roles)
   // Record the audit event first, so that no token is in use without one.
   await propose(cluster, firstGroup(cluster), {
     type: 'note_act',
@@ -76,16 +78,37 @@ async function issueToken(
     role: 'operator',
     ...by,
     ...(isForOperator && { isForOperator }),
+    ...(tokenRole && { tokenRole }),
   })
   const revoked = await readRevoked(cluster)
   if (isRevoked(revoked, identityOf(call))) return revokedAnswer()
   const ttlSeconds = body.ttlSeconds ?? config.tokenTtlSeconds
   const sponsor = hasRole(call.identity, 'operator')
     ? (toSponsor(revoked, actor) ?? identityOf(call).sponsor)
-    : toBackendSponsor(revoked, actor)
+    : toBackendSponsor(revoked, identityOf(call))
   const { token, expiresAtMs } = await tokens.issue(subject, roles, ttlSeconds, startedMs, { sponsor })
   const answer: TokenIssuedBody = { token, subject: decodeUserId(subject), roles, expiresAt: expiresAtMs }
   return jsonAnswer(201, answer)
+}
+
+/** The roles besides `operator` that no user of a site has. */
+const houseRoles = ['backend', 'auditor', 'bookkeeper'] as const
+
+/** The state remembers who has had one of the house's roles, so that no backend acts on them. */
+async function findRoleToNote(
+  cluster: Cluster,
+  roles: Identity['roles'],
+): Promise<(typeof houseRoles)[number] | undefined> {
+  const role = houseRoles.find((one) => roles.includes(one))
+  return role !== undefined && (await isFeatureOn(cluster, 'site_backends')) ? role : undefined
+}
+
+async function hasBeenBackend(cluster: Cluster, subject: SubjectId): Promise<boolean> {
+  // A state node of the last release does not know the read.
+  if (!(await isFeatureOn(cluster, 'site_backends'))) return false
+  return (await cluster.read(reads.roleHolders, {})).some(
+    ([id, role]) => id === subject && role === 'backend',
+  )
 }
 
 /** The lifetime of a token that continues this session. */
@@ -163,20 +186,23 @@ async function revokeTokens(
       ...(one !== undefined && { subject: one }),
       ...(issuedUntil !== undefined && { untilMs: issuedUntil }),
       ...(audited.has(one) && { by: senderOf(call, body.reason) }),
+      ...(!hasRole(call.identity, 'operator') && { isFromBackend: true }),
     })
     if (!reply.ok) {
       const detail =
-        "too many subjects have revoked tokens: revoke everyone's tokens up to a given time instead"
+        "too many subjects have revoked tokens: an operator must revoke everyone's tokens up to a given time instead"
       return problemAnswer(reply.code, { detail })
     }
   }
   await revoked()
 
   const siteWebhooks = (await listWebhooksToCheck?.(cluster, subject)) ?? []
+  const isBackend = subject !== undefined && (await hasBeenBackend(cluster, subject))
   const answer: TokensRevokedBody = {
     ...named,
     revoked: true,
     ...(siteWebhooks.length > 0 && { siteWebhooks }),
+    ...(isBackend && { isBackend }),
   }
   return jsonAnswer(200, answer)
 }

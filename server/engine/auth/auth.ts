@@ -326,16 +326,23 @@ export class Tokens {
 
   #endOfSubject(identity: Identity): string | undefined {
     const { clock, toleranceSeconds } = this.#options
-    const { issuedAtMs, expiresAtMs } = identity
+    const { issuedAtMs, expiresAtMs, sponsor } = identity
     const subject = subjectOf(identity)
     const untilMs = Math.min(expiresAtMs, this.#keyOf.get(identity)?.untilMs ?? expiresAtMs)
     if (clock.nowMs() >= untilMs + toleranceSeconds * 1000) return 'the token has expired'
     if (isEndedSession(identity, this.#ended.get(subject))) return endedSessionMessage
     if (identity.link && this.#isLinkOver(subject, identity.link))
       return 'the sign-in link was replaced or revoked'
-    const revokedMs = Math.max(this.#revokedAllMs, this.#revoked.get(subject) ?? 0)
-    const isRevoked = (revokedMs > 0 && issuedAtMs <= revokedMs) || this.signOuts.ends(identity)
+    const isRevoked =
+      this.#isCutOff(subject, issuedAtMs) ||
+      (sponsor?.issuedAtMs !== undefined && this.#isCutOff(sponsor.id, sponsor.issuedAtMs)) ||
+      this.signOuts.ends(identity)
     return isRevoked ? 'the token was revoked' : undefined
+  }
+
+  #isCutOff(subject: SubjectId, issuedAtMs: number): boolean {
+    const revokedMs = Math.max(this.#revokedAllMs, this.#revoked.get(subject) ?? 0)
+    return revokedMs > 0 && issuedAtMs <= revokedMs
   }
 
   /** Signs a token that is valid for `ttlSeconds` from now. A revocation at or after `issuedAtMs` ends it. */

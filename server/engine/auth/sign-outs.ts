@@ -14,6 +14,8 @@ type SignOut = NonNullable<RevokedTokens['signOuts']>[number]
 export interface Sponsor {
   readonly id: SubjectId
   readonly seen: number
+  /** Only for a backend: when the token that it used was issued. A revocation of that token ends the session too. */
+  readonly issuedAtMs?: number
 }
 
 interface Session {

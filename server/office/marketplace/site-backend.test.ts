@@ -201,15 +201,21 @@ test('PERMIT15 a backend blocks, signs out and erases a user', async () => {
 test('PERMIT16 a backend gets no other role, no id of the house and no trust', async () => {
   await issue('other-shop', 'backend', house.operatorToken)
   const { id: staffId } = await must('/staff', { name: 'Carla', role: 'seller' }, house.operatorToken)
+  await issue('books', 'bookkeeper', house.operatorToken)
+  await issue('audit', 'auditor', house.operatorToken)
+  await must('/tokens', { subject: 'alice', name: 'Alice', roles: ['operator'] }, house.operatorToken)
+  const staffIds = ['operator', 'shop', 'other-shop', staffId, 'books', 'audit', 'alice']
   const refused: [string, object][] = [
     ['/backups', {}],
     ...['operator', 'auditor', 'bookkeeper', 'reader', 'backend'].map((role): [string, object] => [
       '/tokens',
       { subject: 'shop:eve', roles: ['bidder', role] },
     ]),
-    ...['operator', 'shop', 'other-shop', staffId].flatMap((subject): [string, object][] => [
+    ...staffIds.flatMap((subject): [string, object][] => [
       ['/tokens', { subject, roles: ['seller'], houseId: true }],
       ['/tokens/revoke', { subject }],
+      ['/blocks', { bidderId: subject }],
+      ['/blocks', { bidderId: subject, blocked: false }],
       ['/marketplace/sellers', { subject, name: 'Eve' }],
     ]),
     ['/tokens/revoke', {}],
@@ -217,6 +223,11 @@ test('PERMIT16 a backend gets no other role, no id of the house and no trust', a
   ]
   for (const [path, body] of refused)
     expect((await ask(path, body)).status, `${path} ${JSON.stringify(body)}`).toBe(403)
+  for (const id of staffIds)
+    expect((await house.ask(`/buyers/${id}`, { token: backend, method: 'DELETE' })).status, id).toBe(403)
+
+  // An operator renews a bookkeeper's token as before, without `houseId`.
+  await issue('books', 'bookkeeper', house.operatorToken)
 })
 
 test('PERMIT16 a seller’s token from a backend has no powers of staff, also after a renewal or on a second device', async () => {

@@ -290,7 +290,7 @@ export interface Limits {
    */
   readonly quietMsMax: number
 
-  /** Subjects with individually revoked tokens. A further one gets `limit_exceeded`; revoke all tokens instead. */
+  /** Subjects with individually revoked tokens, beyond which a backend gets `limit_exceeded`. Operators have more room (HOUSE7). */
   readonly revokedSubjectsMax: number
   /** How long a revocation is kept: no token lives longer. */
   readonly tokenLifeMsMax: number

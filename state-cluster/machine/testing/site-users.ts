@@ -32,7 +32,7 @@ export function recordSiteUsers(): EntryTuple[] {
   return room.entries
 }
 
-/** A webhook with a stuck sale, offers that are declined, withdrawn and left to expire, and mail that is requested twice. */
+/** A webhook with a stuck sale, offers that are declined, withdrawn and left to expire, mail that is requested twice, and a revoked backend. */
 export function recordSiteBackends(): EntryTuple[] {
   const room = new InvoiceRoom()
   const kinds = ['offer_declined', 'offer_expired'] as const
@@ -62,6 +62,24 @@ export function recordSiteBackends(): EntryTuple[] {
   const mail = { ...room.by('sam'), serverId: 's1' as ServerId, buyerId: 'ann' as SubjectId }
   for (let attempt = 0; attempt < 2; attempt++)
     room.ask({ type: 'request_mail', ...mail, kind: 'INVITATION' })
+
+  revokeBackend(room)
   room.check()
   return room.entries
+}
+
+function revokeBackend(room: InvoiceRoom): void {
+  const shop = 'shop' as SubjectId
+  const buyerId = 'ann' as SubjectId
+  room.ask({ type: 'note_act', act: 'issue_token', object: shop, role: 'operator', tokenRole: 'backend' })
+  const terms = { url: 'https://ann.invalid/', kinds: [], isPaused: false, secret: 1, formerForMs: 0 }
+  room.ask({
+    type: 'set_endpoint',
+    buyerId,
+    endpointId: 'site',
+    ...terms,
+    backend: { id: shop, issuedAtMs: 1 },
+  })
+  room.ask({ type: 'revoke_tokens', subject: 'bob' as SubjectId, isFromBackend: true })
+  room.ask({ type: 'revoke_tokens', subject: shop })
 }

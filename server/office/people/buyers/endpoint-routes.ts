@@ -10,6 +10,7 @@ import type { EndpointBody, EndpointsBody } from '../../../../protocol/http/http
 import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import { isId, type SubjectId } from '../../../../protocol/ids.ts'
 import { type BuyerView, type Cluster, type Command, reads } from '../../../../state-cluster/index.ts'
+import { nameBackend } from '../../../engine/access/revoked.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../../engine/http/answers.ts'
 import { propose } from '../../../engine/http/call-parts.ts'
 import type { Call, Handlers } from '../../../engine/http/route.ts'
@@ -57,8 +58,12 @@ async function withBuyer(
     : await answer(buyer)
 }
 
-async function guard(call: Call, buyerId: SubjectId): Promise<ReturnType<typeof guardByToken>> {
-  return guardByToken(call.identity, await call.cluster.read(reads.person, { buyerId }))
+async function guard(
+  call: Call,
+  buyerId: SubjectId,
+): Promise<ReturnType<typeof guardByToken> & ReturnType<typeof nameBackend>> {
+  const person = await call.cluster.read(reads.person, { buyerId })
+  return { ...guardByToken(call.identity, person), ...nameBackend(call.identity) }
 }
 
 /** Proposes a command. Returns the error response if it is rejected, and otherwise `undefined`. */
@@ -104,7 +109,7 @@ async function rotate(
 ): Promise<HttpAnswer> {
   const known = endpoints.find(({ id }) => id === idOf(call))
   if (known === undefined) return problemAnswer('not_found', { detail: 'there is no such webhook' })
-  const { formerUntilMs: _, pushed: _pushed, id: endpointId, ...terms } = known
+  const { formerUntilMs: _, backendId: _backendId, pushed: _pushed, id: endpointId, ...terms } = known
   const next = { ...terms, secret: known.secret + 1 }
   const refused = await decide(context, {
     type: 'set_endpoint',

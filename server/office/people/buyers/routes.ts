@@ -10,7 +10,13 @@ import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import { isId, type ServerId } from '../../../../protocol/ids.ts'
 import { type Cluster, type RevokedTokens, reads } from '../../../../state-cluster/index.ts'
 import { may } from '../../../engine/access/policy.ts'
-import { firstGroup, isRevoked, readRevoked, revokedAnswer } from '../../../engine/access/revoked.ts'
+import {
+  firstGroup,
+  isRevoked,
+  nameBackend,
+  readRevoked,
+  revokedAnswer,
+} from '../../../engine/access/revoked.ts'
 import { hasRole, type Identity, isEndedSession, type Tokens } from '../../../engine/auth/auth.ts'
 import { subjectOf } from '../../../engine/auth/caller.ts'
 import type { ClientLimits } from '../../../engine/auth/client-limits.ts'
@@ -122,6 +128,7 @@ async function registerBuyer(
     interests,
     ...contact,
     ...guardByToken(identity, known),
+    ...nameBackend(identity),
     ...(isOperator && (contact.email ?? '') !== '' && { byStaff: true as const }),
     ...(isOperator ? { mayUseReserve: true as const } : {}),
   })

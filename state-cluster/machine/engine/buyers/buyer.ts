@@ -78,6 +78,7 @@ const row = record('buyer', {
   warnings: added(list(warningCodec)),
   pausedEndpoint: added(text()),
   messages: added(list(messageRecordCodec)),
+  endpointBackendId: added(id<SubjectId>()),
 })
 
 export class Buyer extends Stored {
@@ -87,6 +88,8 @@ export class Buyer extends Stored {
   endpoint: string | undefined
   /** The address that `endpoint` had until a revocation. It receives nothing, and goes when the buyer registers a webhook. */
   pausedEndpoint: string | undefined = undefined
+  /** A token from this backend saved `endpoint`, which is paused when the backend is revoked. */
+  endpointBackendId: SubjectId | undefined = undefined
   /** Additional webhooks, sorted by id. Undefined if there are none. */
   endpoints: readonly Endpoint[] | undefined = undefined
   /** The two halves of the key of the latest registration request (register-buyer.ts). */

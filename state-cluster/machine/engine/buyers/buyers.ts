@@ -122,6 +122,7 @@ export class Buyers {
       hasBid: false,
       madeMs: 0,
       endpoints: undefined,
+      endpointBackendId: undefined,
       addressChanges: undefined,
       addressAliases: undefined,
     }
@@ -141,6 +142,7 @@ export class Buyers {
     for (const tag of buyer.interests) this.tags.removeBuyer(tag, buyer.id)
     buyer.name = name
     buyer.interests = interests
+    if (endpoint !== buyer.endpoint) buyer.endpointBackendId = undefined
     buyer.endpoint = endpoint
     if (endpoint !== undefined) buyer.pausedEndpoint = undefined
     for (const tag of interests) this.tags.addBuyer(tag, buyer.id)
@@ -170,16 +172,33 @@ export class Buyers {
     this.setEndpoints(buyer, [])
   }
 
-  /** Stops every webhook of a buyer, and keeps its address so that the buyer can save it again. */
-  pauseWebhooks(id: SubjectId): void {
+  /** Stops a buyer's webhooks, by default all, and keeps their addresses so that the buyer can save them again. */
+  pauseWebhooks(id: SubjectId, hasEnded: (backendId: SubjectId | undefined) => boolean = () => true): void {
     const buyer = this.getPresent(id)
     if (buyer === undefined) return
-    buyer.pausedEndpoint = buyer.endpoint ?? buyer.pausedEndpoint
-    buyer.endpoint = undefined
+
+    if (hasEnded(buyer.endpointBackendId)) {
+      buyer.pausedEndpoint = buyer.endpoint ?? buyer.pausedEndpoint
+      buyer.endpoint = undefined
+      buyer.endpointBackendId = undefined
+    }
     this.setEndpoints(
       buyer,
-      (buyer.endpoints ?? []).map((one) => ({ ...one, isPaused: true })),
+      (buyer.endpoints ?? []).map((one) => (hasEnded(one.backendId) ? { ...one, isPaused: true } : one)),
     )
+  }
+
+  /** Pauses the webhooks, and removes the push subscriptions, that tokens from this backend saved. It looks at every buyer. */
+  endWebhooksOfBackend(backendId: SubjectId): void {
+    const isSaved = (endpoint: Endpoint): boolean => endpoint.backendId === backendId
+    const ownerIds: SubjectId[] = []
+    for (const buyer of this.byId.values())
+      if (buyer.endpointBackendId === backendId || buyer.endpoints?.some(isSaved)) ownerIds.push(buyer.id)
+
+    for (const id of ownerIds.sort()) {
+      this.endPush(id, isSaved)
+      this.pauseWebhooks(id, (savedBy) => savedBy === backendId)
+    }
   }
 
   /** Removes the push subscriptions of a person's sessions that have ended. By default, all have. */

@@ -5,12 +5,17 @@
  * Source: docs/internals/spec.md ENTRY1, BUYER1 to BUYER7.
  */
 
-import { added, count, id, optional, text, type VariantOf } from '../../../../lib/wire/codec.ts'
+import { added, count, id, optional, record, text, type VariantOf } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { accepted, type CommandOf } from '../../core/domain.ts'
 
 /** When the buyer's own token was issued. `state_changed` if that token has been ended (BUYER11). */
 export const ownToken = { tokenIssuedAtMs: added(count) }
+
+/** The backend that issued the sender's token, and when the backend's own token was issued. Needs the feature `site_backends`. */
+export const throughBackend = {
+  backend: added(record('backend', { id: id<SubjectId>(), issuedAtMs: count })),
+}
 
 export const signInCode = {
   /** Normalised by `normaliseEmail`. */

@@ -44,5 +44,7 @@ export const endpointCodec = record('endpoint', {
   pushed: added(list(pushedWordCodec, pushedLotsMax)),
   /** A session that came through this way added the push subscription. */
   way: added(wayCodec),
+  /** A token from this backend saved the webhook, which stops when the backend is revoked. */
+  backendId: added(id<SubjectId>()),
 })
 export type Endpoint = ValueOf<typeof endpointCodec>

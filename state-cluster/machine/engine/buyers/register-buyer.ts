@@ -19,7 +19,7 @@ import { refuse } from '../../core/refuse.ts'
 import { requested, resent } from '../../core/requested.ts'
 import { isLateAfterRevocation } from '../house/revoke-tokens.ts'
 import type { Buyer } from './buyer.ts'
-import { ownToken, type RegisterBuyer } from './commands.ts'
+import { ownToken, type RegisterBuyer, throughBackend } from './commands.ts'
 import { contactChange, hasContactChange, isValidContact } from './contact.ts'
 import { warnOfChange } from './queue-warnings.ts'
 import { areTags } from './tags.ts'
@@ -51,7 +51,9 @@ export const registerBuyerCommand = declareCommand('register_buyer', 32, {
   /** With `byStaff`: `subject` is an independent seller. */
   isSellersEntry: added(mark),
   ...warningRequest,
+  ...throughBackend,
 }).as({
+  feature: ({ backend }) => backend && 'site_backends',
   /** Deduplication rules for registrations. The buyer's row remembers the latest request that registered it. */
   request: {
     content(command) {
@@ -83,7 +85,7 @@ export const registerBuyerCommand = declareCommand('register_buyer', 32, {
   run(context, command) {
     const { atMs } = context
     const { buyers, limits, servers } = context.state
-    const { buyerId, name, interests, endpoint } = command
+    const { backend, buyerId, name, interests, endpoint } = command
     if (name.length === 0 || name.length > limits.nameLengthMax) return refuse('terms_invalid')
     if (!areTags(interests, limits.interestsMax, limits)) return refuse('terms_invalid')
     if (endpoint !== undefined && endpoint.length > limits.endpointLengthMax) return refuse('terms_invalid')
@@ -95,6 +97,8 @@ export const registerBuyerCommand = declareCommand('register_buyer', 32, {
     if (known?.merged !== undefined || known?.hasEndedToken(command.tokenIssuedAtMs) === true)
       return refuse('state_changed')
     if (isLateAfterRevocation(context.state, buyerId, command.tokenIssuedAtMs)) return refuse('state_changed')
+    if (backend && isLateAfterRevocation(context.state, backend.id, backend.issuedAtMs))
+      return refuse('state_changed')
     const displaced = displacedBy(context, command, known)
     if (displaced === undefined) return refuse('limit_exceeded')
     const server = servers.getOrAdd(command.serverId, atMs)
@@ -104,6 +108,7 @@ export const registerBuyerCommand = declareCommand('register_buyer', 32, {
     const buyer = known ?? buyers.add(buyerId, { name, interests, endpoint }, atMs)
     if (known !== undefined) buyers.replace(known, { name, interests, endpoint }, atMs)
     else if (!isItself) buyer.madeMs = atMs
+    if (backend && endpoint !== undefined) buyer.endpointBackendId = backend.id
     const before = buyer.contact
     if (hasContactChange(command)) buyers.changeContact(buyer, command)
     warnOfChange(context, buyer, before, command.warns)

@@ -12,7 +12,7 @@ import type { SubjectId } from '../../../../protocol/ids.ts'
 import { declareCommand } from '../../core/command.ts'
 import { refuse } from '../../core/refuse.ts'
 import { isLateAfterRevocation } from '../house/revoke-tokens.ts'
-import { ownToken } from './commands.ts'
+import { ownToken, throughBackend } from './commands.ts'
 import { type Endpoint, pushedLotsMax, pushedWordCodec } from './endpoint.ts'
 import { wayCodec } from './sign-ins.ts'
 
@@ -35,11 +35,13 @@ const setEndpointCommand = declareCommand('set_endpoint', 35, {
   ...ownToken,
   linkIssuer: added(id<SubjectId>()),
   way: added(wayCodec),
+  ...throughBackend,
 }).as({
   mayRepeat: true,
+  feature: ({ backend }) => backend && 'site_backends',
   run(context, command) {
     const { atMs, state } = context
-    const { endpointId: id, formerForMs, isPaused, kinds, linkIssuer, secret, url, way } = command
+    const { backend, endpointId: id, formerForMs, isPaused, kinds, linkIssuer, secret, url, way } = command
     const buyer = state.buyers.getPresent(command.buyerId)
     const areKinds = kinds.length <= kindsMax && kinds.every((kind) => kind.length <= kindLengthMax)
     const isUrl = url.length > 0 && url.length <= state.limits.endpointLengthMax
@@ -47,12 +49,15 @@ const setEndpointCommand = declareCommand('set_endpoint', 35, {
       return refuse('terms_invalid')
     if (buyer.hasEndedToken(command.tokenIssuedAtMs)) return refuse('state_changed')
     if (isLateAfterRevocation(state, buyer.id, command.tokenIssuedAtMs)) return refuse('state_changed')
+    if (backend && isLateAfterRevocation(state, backend.id, backend.issuedAtMs))
+      return refuse('state_changed')
     const all = buyer.endpoints ?? []
     const known = all.find((one) => one.id === id)
     if (known === undefined && all.length >= state.limits.endpointsMax) return refuse('limit_exceeded')
     const isNext = known !== undefined && secret === known.secret + 1
     if (!isNext && secret !== (known?.secret ?? 1)) return refuse('state_changed')
     const formerUntilMs = isNext ? atMs + formerForMs : (known?.formerUntilMs ?? 0)
+    const backendId = backend?.id ?? (known?.url === url ? known.backendId : undefined)
     const endpoint: Endpoint = {
       id,
       url,
@@ -63,6 +68,7 @@ const setEndpointCommand = declareCommand('set_endpoint', 35, {
       ...(linkIssuer && { linkIssuer }),
       ...(way && { way }),
       ...(known?.url === url && known.pushed && { pushed: known.pushed }),
+      ...(backendId && { backendId }),
     }
     const others = all.filter((one) => one !== known)
     state.buyers.setEndpoints(

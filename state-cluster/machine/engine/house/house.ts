@@ -44,6 +44,12 @@ export const signOuts = list(
   }),
 )
 
+/** The roles besides `operator` that no user of a site has. */
+export const houseRole = word({ auditor: 1, bookkeeper: 2, backend: 3 })
+
+/** Pairs of a subject and such a role, for which the subject has had a token. */
+export const roleHolders = list(pair(id<SubjectId>(), houseRole))
+
 /** earlier-sellers.ts keeps these facts. */
 export const earlierSellersShape = {
   /** Without a fee, a listing from before the feature `own_sales` has the powers of staff until then. */
@@ -66,6 +72,7 @@ const row = record('house', {
   restoredOutboxPosition: added(count),
   operatorIds: added(list(id<SubjectId>())),
   earlierSellers: added(earlierSellers),
+  roleHolders: added(roleHolders),
 })
 
 const defaultSettings: HouseSettings = { outageExtensionMinMs: 5_000, outageThresholdMs: 2_000 }
@@ -91,6 +98,8 @@ export class House extends Stored {
   declare operatorIds?: readonly SubjectId[]
   /** Absent in a group that has had the feature `own_sales` from its start. */
   declare earlierSellers?: ValueOf<typeof earlierSellers>
+  /** The oldest first. Needs the feature `site_backends`. */
+  declare roleHolders?: ValueOf<typeof roleHolders>
 
   get archiveAfterMs(): number {
     return this.settings.archiveAfterMs ?? archiveAfterMsDefault

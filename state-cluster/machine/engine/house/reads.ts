@@ -8,6 +8,7 @@ import { type Codec, count, id, list, record } from '../../../../lib/wire/codec.
 import type { GroupId, SubjectId } from '../../../../protocol/ids.ts'
 import { keys } from '../../core/keys.ts'
 import { readOfGroup } from '../../core/read.ts'
+import { roleHolders as roleHoldersCodec } from './house.ts'
 import { readSharedRecord } from './shared-record.ts'
 import { houseView, houseViewCodec } from './view.ts'
 
@@ -32,4 +33,14 @@ const operatorIds = readOfGroup({
   run: ({ state }) => state.house.operatorIds ?? [],
 })
 
-export const houseReads = { house, operatorIds, sharedRecord: readSharedRecord }
+/** The subjects that have had an auditor's, a bookkeeper's or a backend's token. Needs the feature `site_backends`. */
+const roleHolders = readOfGroup({
+  code: 19,
+  args: record('role holders', {}),
+  answer: roleHoldersCodec,
+  scope: () => 'first',
+  dependsOn: () => [keys.access],
+  run: ({ state }) => state.house.roleHolders ?? [],
+})
+
+export const houseReads = { house, operatorIds, roleHolders, sharedRecord: readSharedRecord }

@@ -65,11 +65,36 @@ describe('revoke_tokens', () => {
   it('HOUSE7: subjects are bounded; those whose tokens have all expired make room', () => {
     const one = new Sale({ ...limits, revokedSubjectsMax: 2 })
     for (const subject of [ann, bob]) expect(one.ask({ type: 'revoke_tokens', subject })).toEqual(done)
-    const third = { type: 'revoke_tokens', subject: 'cid' as SubjectId } as const
+    const third = { type: 'revoke_tokens', subject: 'cid' as SubjectId, isFromBackend: true } as const
     expect(one.ask(third)).toEqual({ ok: false, code: 'limit_exceeded' })
     expect(one.ask({ type: 'revoke_tokens', subject: ann })).toEqual(done)
     one.pass(limits.tokenLifeMsMax + 1)
     expect(one.ask(third)).toEqual(done)
     expect(one.state.house.revoked.map(([subject]) => subject)).toEqual(['cid'])
   })
+
+  it.each([{}, { kind: 'devices' }] as const)(
+    'HOUSE7: a backend fills half of a list, and the ids of the house always fit: %o',
+    (kind) => {
+      const one = new Sale({ ...limits, revokedSubjectsMax: 1 })
+      const issue = {
+        type: 'note_act',
+        act: 'issue_token',
+        actor: 'olga' as SubjectId,
+        role: 'operator',
+      } as const
+      one.ask({ ...issue, object: 'shop', isForOperator: true, tokenRole: 'backend' })
+      one.ask({ ...issue, object: 'books', tokenRole: 'bookkeeper' })
+      const revoke = (subject: string, origin: { isFromBackend?: true } = {}) =>
+        one.ask({ type: 'revoke_tokens', subject: subject as SubjectId, ...kind, ...origin })
+      const full = { ok: false, code: 'limit_exceeded' }
+
+      expect(revoke('ann', { isFromBackend: true })).toEqual(done)
+      expect(revoke('bob', { isFromBackend: true })).toEqual(full)
+      expect(revoke('bob')).toEqual(done)
+      expect(revoke('cid')).toEqual(full)
+      for (const subject of ['shop', 'books', 'olga', 'staff:carla'])
+        expect(revoke(subject), subject).toEqual(done)
+    },
+  )
 })
