@@ -5316,6 +5316,7 @@ TokensRevoked = TypedDict("TokensRevoked", {
     "matched": NotRequired[_BlockBody_matched],
     "revoked": bool,
     "siteWebhooks": NotRequired[list[_StaffSetUp_siteWebhooks]],
+    "isBackend": NotRequired[Literal[True]],
     "ignoredFields": NotRequired[list[str]],
 })
 
