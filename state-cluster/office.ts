@@ -10,6 +10,7 @@ export {
   addShares,
   findTaxBase,
   formatNumber,
+  isOfferKind,
   messagesPerNote,
   namesKept,
   packedLotsLength,

@@ -24,8 +24,8 @@ export function createSitePoster({ attempts, clock, config, metrics, secretOf }:
     timeoutMs,
     privateAllowed,
     now: () => clock.nowMs(),
-    // Eight webhooks have up to 16 posts in flight each, and one that hangs must not hold up the others.
-    socketsMax: 128,
+    // Eight webhooks have up to 20 posts in flight each, and one that hangs must not hold up the others.
+    socketsMax: 160,
     addresses: new HostAddresses(clock),
   })
   const poster = timed(plain, clock)

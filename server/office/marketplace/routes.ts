@@ -16,7 +16,8 @@ import type {
 import { platformId, siteWebhooksMax } from '../../../protocol/office/billing/marketplace-terms.ts'
 import { isPractice } from '../../../protocol/sales/practice.ts'
 import { type Place, writeCursor } from '../../../protocol/socket/streams.ts'
-import { type Cluster, type Consignor, type Reply, reads } from '../../../state-cluster/index.ts'
+import { type Cluster, type Consignor, isOfferKind, type Reply, reads } from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
 import { findStanding, may } from '../../engine/access/policy.ts'
 import { firstGroup } from '../../engine/access/revoked.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
@@ -205,6 +206,12 @@ async function addWebhook(
   if (sitePoster === undefined) return problemAnswer('not_found', { detail: 'this server sends no webhooks' })
   const fault = sitePoster.findFault(wanted.url)
   if (fault !== undefined) return invalid(`url cannot be used: ${fault}`)
+
+  const newPart = skip === undefined ? wanted.kinds?.find(isOfferKind) : 'skip'
+  if (newPart !== undefined && !(await isFeatureOn(cluster, 'site_backends')))
+    return problemAnswer('terms_invalid', {
+      detail: `${newPart} is not available until the upgrade is finished`,
+    })
 
   const refusal = skip === undefined ? undefined : await skipStuckEvent(cluster, wanted.url, skip)
   if (refusal !== undefined) return refusal

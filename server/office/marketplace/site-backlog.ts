@@ -1,19 +1,30 @@
 /** What a site's webhook still owes, as operators see and change it. Source: docs/internals/spec.md SELLER4, SELLER17. */
 import type { SiteWebhookBody } from '../../../protocol/office/billing/marketplace.ts'
-import type { SiteWebhook } from './site-events.ts'
+import type { Issuer } from '../billing/issue-invoices.ts'
+import { readSitePage, type SiteWebhook } from './site-events.ts'
 
 export type Backlog = NonNullable<SiteWebhook['backlog']>
 export type LateSale = Backlog['lateSales'][number]
 
 export const noBacklog: Backlog = { lateSales: [], newFailures: 0, probeAtMs: 0 }
 
-/** How long the oldest undelivered event of these webhooks has waited, or 0. */
-export function measureWaitMs(webhooks: readonly SiteWebhook[], nowMs: number): number {
-  const times = webhooks.flatMap(({ backlog = noBacklog }) => [
-    backlog.waitingAtMs ?? nowMs,
-    ...backlog.lateSales.map(({ atMs }) => atMs),
-  ])
-  return nowMs - Math.min(nowMs, ...times)
+/** The time of the webhook's oldest undelivered event, or infinity. Rejects with `ClusterError`. */
+export async function readOldestAtMs(issuer: Issuer, webhook: SiteWebhook): Promise<number> {
+  const { backlog, notBeforeMs, positions } = webhook
+  if (backlog !== undefined)
+    return Math.min(
+      backlog.waitingAtMs ?? Number.POSITIVE_INFINITY,
+      ...backlog.lateSales.map(({ atMs }) => atMs),
+    )
+  if (notBeforeMs === 0) return Number.POSITIVE_INFINITY
+
+  // Until the upgrade is finished, a webhook stores no backlog, and its oldest events follow its positions.
+  const pages = await Promise.all(
+    issuer.cluster.groups.map((groupId, group) =>
+      readSitePage(issuer, webhook, groupId, positions[group] ?? 0),
+    ),
+  )
+  return Math.min(...pages.flatMap(({ events }) => events.map(({ event }) => event.at)))
 }
 
 export function listStuckEvents({ backlog = noBacklog }: SiteWebhook): NonNullable<SiteWebhookBody['stuck']> {

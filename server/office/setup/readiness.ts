@@ -20,7 +20,7 @@ import type { Notifications } from '../../engine/jobs/notification-routes.ts'
 import type { UpgradeWait } from '../../engine/server-options.ts'
 import type { OrderHealthSource } from '../after-sale/health.ts'
 import { readMailProgress } from '../mail/progress.ts'
-import { measureWaitMs } from '../marketplace/site-backlog.ts'
+import { readOldestAtMs } from '../marketplace/site-backlog.ts'
 import type { EmailSignIn } from '../people/sign-in/email-sign-in.ts'
 import { forecastTexts } from '../texts/forecast.ts'
 import { findTextProblem } from '../texts/problem.ts'
@@ -194,13 +194,14 @@ export function createReadinessCheck(context: ReadinessContext): () => Promise<R
 
 /** A deployment without a webhook of its site has no such check. */
 async function checkSiteWebhooks(
-  { cluster }: ReadinessContext,
+  { cluster, config }: ReadinessContext,
   auctionTimeMs: number,
 ): Promise<ReadinessCheck[]> {
   const webhooks = await cluster.read(reads.siteWebhooks, {})
   if (webhooks.length === 0) return []
 
-  const waitMs = measureWaitMs(webhooks, auctionTimeMs)
+  const times = await Promise.all(webhooks.map((webhook) => readOldestAtMs({ cluster, config }, webhook)))
+  const waitMs = auctionTimeMs - Math.min(auctionTimeMs, ...times)
   const isLate = waitMs >= siteEventLateMs
   return [
     isLate

@@ -28,7 +28,7 @@ import { type OfferExpiry, offerExpiry } from './offer-feed.ts'
 
 const webhooksKind = 143
 
-/** A sale that has its own place in the stream, because one of its events failed. */
+/** A sale that has its own place in the stream, because it has undelivered events. */
 const lateSale = record('late sale', {
   saleId: text(),
   /** The index of its group in `positions`. */
@@ -37,7 +37,7 @@ const lateSale = record('late sale', {
   position: count,
   /** The time of its oldest waiting event, or an earlier one. */
   atMs: count,
-  /** The sale's next event, while that fails. Absent once the sale is catching up. */
+  /** The sale's next event, while that fails. */
   stuck: optional(
     record('stuck event', {
       eventId: text(),
@@ -54,9 +54,9 @@ const backlog = record('webhook backlog', {
   lateSales: list(lateSale),
   /** The time of the oldest event that waits in any other sale. */
   waitingAtMs: optional(count),
-  /** Failures in a row of events that were not stuck before. */
+  /** First attempts that have failed since the last delivery. */
   newFailures: count,
-  /** While the receiver takes nothing, no stuck event is retried before this time. */
+  /** While the receiver takes nothing, no probe starts before this time. */
   probeAtMs: count,
 })
 
