@@ -90,7 +90,8 @@ test.each([
 )
 
 test('PERMIT16 a rotation ends the tokens that the old token issued, and keeps the notifications', async () => {
-  const { ada, backend, clock, issueBackend, isValid, listReceivers, must, signIn } = await openShop()
+  const { ada, backend, clock, house, issueBackend, isValid, listReceivers, must, signIn } = await openShop()
+  const { code } = await must('/sign-in/device-links', {}, ada)
   const issuedUntil = clock.nowMs()
   const next = await issueBackend()
   const late = await signIn(backend)
@@ -99,6 +100,7 @@ test('PERMIT16 a rotation ends the tokens that the old token issued, and keeps t
 
   await must('/tokens/revoke', { subject: 'shop', issuedUntil })
   for (const token of [backend, ada, late, renewed]) expect(await isValid(token)).toBe(false)
+  expect((await house.ask('/sign-in/redeem', { body: { code } })).status).toBe(401)
   for (const token of [next, fresh]) expect(await isValid(token)).toBe(true)
   expect(await listReceivers()).toEqual([main, extra])
 })

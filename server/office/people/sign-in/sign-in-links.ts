@@ -139,7 +139,13 @@ export async function redeemLink(
     return undefined
 
   const copied = readCopiedSession(code)
-  if (copied?.sponsor && isSponsorRevoked(copied.sponsor, revoked.signOuts)) return undefined
+  const sponsor = copied?.sponsor
+  if (sponsor && isSponsorRevoked(sponsor, revoked.signOuts)) return undefined
+  if (
+    sponsor?.issuedAtMs !== undefined &&
+    isRevoked(revoked, { subject: sponsor.id, issuedAtMs: sponsor.issuedAtMs })
+  )
+    return undefined
 
   const isGuest = roles.every((role) => role === 'bidder')
   const person = isGuest
