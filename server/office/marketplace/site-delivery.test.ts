@@ -215,16 +215,25 @@ test.each([
   },
 )
 
-test('SELLER4 a receiver that takes only four requests concurrently is mostly sent no more', async () => {
-  const site = new Site()
-  site.memory = createMemory()
-  site.handlerMs = 1_000
-  site.respond = () => (site.inFlightCount >= 4 ? 'refuse' : 'ok')
-  site.add(...listSales(400))
-  await site.run(400)
-  expect(site.taken).toHaveLength(400)
-  expect(site.requested.length).toBeLessThan(800)
-})
+test.each([
+  [1, 500],
+  [2, 500],
+  [4, 500],
+  [2, 0],
+])(
+  'SELLER4 a receiver that takes %i requests concurrently is mostly sent no more, with %i stored lanes',
+  async (limit, stored) => {
+    const site = new Site()
+    site.storedLanesMax = stored
+    site.memory = createMemory()
+    site.handlerMs = 1_000
+    site.respond = () => (site.inFlightCount >= limit ? 'refuse' : 'ok')
+    site.add(...listSales(200))
+    await site.run((2 * 200) / limit)
+    expect(site.taken).toHaveLength(200)
+    expect(site.requested.length).toBeLessThan(250)
+  },
+)
 
 test.each([0, 2, 500])(
   'SELLER4 with %i stored lanes, crashes lose no event and skip none of a sale',

@@ -133,7 +133,7 @@ export class SiteDelivery {
   }
 
   async #release(): Promise<void> {
-    const { readWebhook, save } = this.#parts
+    const { readWebhook, save, stop } = this.#parts
     const stored = this.#webhook
     const settled = this.#pacing.describe(stored)
     if (this.#leasedAtMs === undefined) {
@@ -146,8 +146,14 @@ export class SiteDelivery {
     if (await this.#save(settled)) return
 
     // A skip or a change of kinds leaves the lease in the record, and every sale would wait for its end.
-    const changed = await readWebhook()
-    if (changed?.notBeforeMs === stored.notBeforeMs) await save({ ...changed, notBeforeMs: 0 })
+    // Another change can overtake the release too, so it is repeated for as long as the lease is there.
+    let triedVersion = stored.version
+    while (!stop.aborted) {
+      const changed = await readWebhook()
+      if (changed?.notBeforeMs !== stored.notBeforeMs || changed.version === triedVersion) return
+      if (await save({ ...changed, notBeforeMs: 0 })) return
+      triedVersion = changed.version
+    }
   }
 
   #startPosts(): void {

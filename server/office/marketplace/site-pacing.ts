@@ -1,7 +1,8 @@
 /**
  * Decides which lane of a site's webhook may post next.
  *
- * Lanes do not wait for each other. A stuck lane has its own backoff, and retries have slots of their own.
+ * Lanes do not wait for each other. A stuck lane has its own backoff. A retry starts only while a slot is free, but
+ * keeps no first attempt from that slot.
  *
  * One limit protects a receiver that is down. From a failure until the next delivery, retries are probes: they start one at a
  * time, with a growing gap. First attempts become probes only after `newFailuresMax` of them have failed, and go before retries.
@@ -15,8 +16,10 @@ import type { Lane, SiteLanes } from './site-lanes.ts'
 
 /** The most first attempts in flight to one webhook. A receiver that takes 50 ms then gets up to 320 events per second. */
 export const concurrencyMax = 16
-/** With fewer, one handler that hangs would hold up every sale. */
-const concurrencyMin = 2
+/** The least that a healthy webhook starts with. With one, a handler that hangs would hold up every sale. */
+const startingConcurrencyMin = 2
+/** An event that has failed this often is the cause of its next failure too, however crowded the receiver is. */
+const crowdedFailuresMax = 3
 /** The most retries in flight, beside the first attempts. */
 const retriesMax = 4
 /** The longest wait before a failed event is due again. */
@@ -37,12 +40,10 @@ export interface Attempt {
   readonly lane: Lane
   readonly isRetry: boolean
   readonly isProbe: boolean
-  /** Whether more than half of the slots were in use, so that their number may be the cause of a failure. */
-  readonly isCrowded: boolean
 }
 
 export class SitePacing {
-  /** The slots for first attempts. They halve when a crowded post begins a row of failures, and grow with each delivery. */
+  /** The slots for first attempts. They halve when a post fails in a crowd, and grow slowly with deliveries. */
   concurrency: number
   readonly #lanes: SiteLanes
   readonly #inFlight = new Map<Lane, Attempt>()
@@ -57,7 +58,7 @@ export class SitePacing {
 
   constructor(webhook: SiteWebhook, lanes: SiteLanes, concurrency: number) {
     const { backlog = noBacklog, failures, lastError } = webhook
-    this.concurrency = concurrency
+    this.concurrency = failures === 0 ? Math.max(startingConcurrencyMin, concurrency) : concurrency
     this.#lanes = lanes
     this.#failures = failures
     this.#newFailures = failures === 0 ? 0 : backlog.newFailures
@@ -82,17 +83,16 @@ export class SitePacing {
     const untried = ready.filter(({ stuck }) => stuck === undefined)
     if (firstCount + 1 <= this.concurrency) {
       const isProbe = untried.length > 0 && this.#newFailures + firstCount >= newFailuresMax
-      const isCrowded = firstCount + 1 > this.concurrency / 2
       // The latest sale is the probe, so that it need not wait for a long row of refused ones.
       let lane = (isProbe ? maxBy : minBy)(untried, ({ atMs }) => atMs)
       if (!isFailing || firstCount === 0) lane ??= minBy(unstored.filter(this.#isReady), ({ atMs }) => atMs)
-      if (lane !== undefined && (mayProbe || !isProbe)) return { lane, isRetry: false, isProbe, isCrowded }
+      if (lane !== undefined && (mayProbe || !isProbe)) return { lane, isRetry: false, isProbe }
     }
 
-    if (retryCount >= retriesMax || !mayProbe) return undefined
+    if (retryCount >= retriesMax || this.#inFlight.size + 1 > this.concurrency || !mayProbe) return undefined
     const due = ready.filter(({ stuck }) => stuck !== undefined && isDue(stuck.retryAtMs, nowMs))
     const lane = minBy(due, ({ stuck }) => stuck?.failures ?? 0)
-    return lane && { lane, isRetry: true, isProbe: isFailing, isCrowded: false }
+    return lane && { lane, isRetry: true, isProbe: isFailing }
   }
 
   start(attempt: Attempt, nowMs: number): void {
@@ -105,17 +105,16 @@ export class SitePacing {
     this.#lanes.advance(lane)
     if (this.#heldUntilMs !== undefined) return
 
-    this.concurrency = Math.min(concurrencyMax, this.concurrency + 1 / this.concurrency)
+    this.concurrency = Math.min(concurrencyMax, this.concurrency + 1 / concurrencyMax)
     this.#failures = 0
     this.#newFailures = 0
   }
 
-  fail(
-    { isCrowded, isProbe, isRetry, lane }: Attempt,
-    event: SiteEvent,
-    reason: string,
-    nowMs: number,
-  ): void {
+  fail({ isProbe, isRetry, lane }: Attempt, event: SiteEvent, reason: string, nowMs: number): void {
+    const isCrowded = this.#inFlight.size > Math.max(1, this.concurrency / 2)
+    const failures = (lane.stuck?.failures ?? 0) + 1
+    if (isCrowded && failures <= crowdedFailuresMax) this.concurrency = Math.max(1, this.concurrency / 2)
+
     this.#inFlight.delete(lane)
     this.#lastError = reason
     const isStored = this.#lanes.list().stored.includes(lane)
@@ -125,11 +124,9 @@ export class SitePacing {
     if (beginsRow || beginsHold || isProbe) this.#failures += 1
     if (!isRetry) this.#newFailures += 1
     if (beginsRow) this.#probeAtMs = nowMs + findBackoffMs(1)
-    if (beginsRow && isCrowded) this.concurrency = Math.max(concurrencyMin, this.concurrency / 2)
     if (beginsHold) this.#heldUntilMs = nowMs + findBackoffMs(this.#failures)
     if (!isStored) return
 
-    const failures = (lane.stuck?.failures ?? 0) + 1
     const retryAtMs = nowMs + findBackoffMs(failures)
     lane.stuck = { eventId: event.id, kind: event.kind, failures, lastError: reason, retryAtMs }
   }
