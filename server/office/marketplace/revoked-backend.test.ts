@@ -91,7 +91,8 @@ test.each([
 
 test('PERMIT16 a rotation ends the tokens that the old token issued, and keeps the notifications', async () => {
   const { ada, backend, clock, house, issueBackend, isValid, listReceivers, must, signIn } = await openShop()
-  const { code } = await must('/sign-in/device-links', {}, ada)
+  const seller = await must('/tokens', { subject: 'shop:sol', name: 'Sol', roles: ['seller'] }, backend)
+  const { code } = await must('/sign-in/device-links', {}, String(seller['token']))
   const issuedUntil = clock.nowMs()
   const next = await issueBackend()
   const late = await signIn(backend)
