@@ -9,7 +9,7 @@ import { type Clock, sleep } from '../../../lib/runtime/clock.ts'
 import type { SiteEvent } from '../../../protocol/office/billing/marketplace.ts'
 import type { SitePage, SiteWebhook } from './site-events.ts'
 import { type Delivered, type Lane, SiteLanes } from './site-lanes.ts'
-import { type Attempt, SitePacing } from './site-pacing.ts'
+import { type Attempt, type Capacity, SitePacing } from './site-pacing.ts'
 
 /** How often a server looks for new events, and renews a lease. */
 export const checkEveryMs = 1_000
@@ -17,8 +17,7 @@ export const checkEveryMs = 1_000
 const startWithinMs = 3_000
 
 /** What a server remembers of a webhook from one lease to the next. */
-export interface DeliveryMemory {
-  concurrency: number
+export interface DeliveryMemory extends Capacity {
   readonly delivered: Delivered
 }
 
@@ -41,7 +40,6 @@ export interface DeliveryParts {
 
 export class SiteDelivery {
   readonly #parts: DeliveryParts
-  readonly #memory: DeliveryMemory
   readonly #lanes: SiteLanes
   readonly #pacing: SitePacing
   readonly #posts = new Set<Promise<void>>()
@@ -57,10 +55,9 @@ export class SiteDelivery {
 
   constructor(webhook: SiteWebhook, memory: DeliveryMemory, parts: DeliveryParts) {
     this.#parts = parts
-    this.#memory = memory
     this.#webhook = webhook
     this.#lanes = new SiteLanes(webhook, parts.groupCount, parts.storedLanesMax, memory.delivered)
-    this.#pacing = new SitePacing(webhook, this.#lanes, memory.concurrency)
+    this.#pacing = new SitePacing(webhook, this.#lanes, memory)
   }
 
   /** Call it once. Resolves when no post is in flight. Rejects with `ClusterError`. */
@@ -70,7 +67,6 @@ export class SiteDelivery {
     } finally {
       this.#ending.abort()
       await Promise.all(this.#posts)
-      this.#memory.concurrency = this.#pacing.concurrency
     }
     await this.#release()
   }

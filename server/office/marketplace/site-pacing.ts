@@ -1,14 +1,14 @@
 /**
  * Decides which lane of a site's webhook may post next.
  *
- * Lanes do not wait for each other. A stuck lane has its own backoff. A retry starts only while a slot is free, but
- * keeps no first attempt from that slot.
+ * Lanes do not wait for each other. A stuck lane has its own backoff. Retries have slots of their own, because their
+ * handlers may hang. An event that got 429 is not at fault, so it returns to the slots of first attempts.
  *
  * One limit protects a receiver that is down. From a failure until the next delivery, retries are probes: they start one at a
  * time, with a growing gap. First attempts become probes only after `newFailuresMax` of them have failed, and go before retries.
  * Source: docs/internals/spec.md SELLER4.
  */
-import { maxBy, minBy } from 'es-toolkit'
+import { maxBy, minBy, partition } from 'es-toolkit'
 import type { SiteEvent } from '../../../protocol/office/billing/marketplace.ts'
 import { noBacklog } from './site-backlog.ts'
 import type { SiteWebhook } from './site-events.ts'
@@ -16,10 +16,10 @@ import type { Lane, SiteLanes } from './site-lanes.ts'
 
 /** The most first attempts in flight to one webhook. A receiver that takes 50 ms then gets up to 320 events per second. */
 export const concurrencyMax = 16
-/** The least that a healthy webhook starts with. With one, a handler that hangs would hold up every sale. */
-const startingConcurrencyMin = 2
-/** An event that has failed this often is the cause of its next failure too, however crowded the receiver is. */
-const crowdedFailuresMax = 3
+/** With fewer, one handler that hangs would hold up every sale. Only status 429 takes the slots lower. */
+const concurrencyMin = 2
+/** The slots that a delivery adds. After a 429, the next slot will probably be refused again, so it returns slowly. */
+const slotsPerDelivery = { usual: 1 / 2, throttled: 1 / 16 }
 /** The most retries in flight, beside the first attempts. */
 const retriesMax = 4
 /** The longest wait before a failed event is due again. */
@@ -35,6 +35,17 @@ const findBackoffMs = (failures: number): number => Math.min(backoffMsMax, 500 *
 export const isDue = (atMs: number, nowMs: number): boolean =>
   atMs <= nowMs || atMs - nowMs > 2 * backoffMsMax
 
+/** Whether the receiver asked for fewer requests. A stuck event stores only the reason's text. */
+const isThrottling = (reason: string): boolean => reason.endsWith(' 429')
+
+/** What a server remembers of a receiver's capacity. */
+export interface Capacity {
+  /** The slots for first attempts. */
+  concurrency: number
+  /** They grow slowly while they are below this, which is a little more than the slot that last got a 429. */
+  slowBelow?: number
+}
+
 /** A lane's use of a slot, for one post. */
 export interface Attempt {
   readonly lane: Lane
@@ -43,8 +54,7 @@ export interface Attempt {
 }
 
 export class SitePacing {
-  /** The slots for first attempts. They halve when a post fails in a crowd, and grow slowly with deliveries. */
-  concurrency: number
+  readonly #capacity: Capacity
   readonly #lanes: SiteLanes
   readonly #inFlight = new Map<Lane, Attempt>()
   /** Lanes whose pages could not be read. They wait for `retryReads`. */
@@ -56,9 +66,9 @@ export class SitePacing {
   /** Set when a lane fails that is not stored. Its backoff can only be stored as that of the whole webhook. */
   #heldUntilMs: number | undefined
 
-  constructor(webhook: SiteWebhook, lanes: SiteLanes, concurrency: number) {
+  constructor(webhook: SiteWebhook, lanes: SiteLanes, capacity: Capacity) {
     const { backlog = noBacklog, failures, lastError } = webhook
-    this.concurrency = failures === 0 ? Math.max(startingConcurrencyMin, concurrency) : concurrency
+    this.#capacity = capacity
     this.#lanes = lanes
     this.#failures = failures
     this.#newFailures = failures === 0 ? 0 : backlog.newFailures
@@ -80,8 +90,12 @@ export class SitePacing {
     const isFailing = this.#failures > 0
     const mayProbe = !isFailing || isDue(this.#probeAtMs, nowMs)
 
-    const untried = ready.filter(({ stuck }) => stuck === undefined)
-    if (firstCount + 1 <= this.concurrency) {
+    const due = ready.filter(({ stuck }) => stuck === undefined || isDue(stuck.retryAtMs, nowMs))
+    const [untried, failed] = partition(
+      due,
+      ({ stuck }) => stuck === undefined || isThrottling(stuck.lastError),
+    )
+    if (firstCount + 1 <= this.#capacity.concurrency) {
       const isProbe = untried.length > 0 && this.#newFailures + firstCount >= newFailuresMax
       // The latest sale is the probe, so that it need not wait for a long row of refused ones.
       let lane = (isProbe ? maxBy : minBy)(untried, ({ atMs }) => atMs)
@@ -89,9 +103,8 @@ export class SitePacing {
       if (lane !== undefined && (mayProbe || !isProbe)) return { lane, isRetry: false, isProbe }
     }
 
-    if (retryCount >= retriesMax || this.#inFlight.size + 1 > this.concurrency || !mayProbe) return undefined
-    const due = ready.filter(({ stuck }) => stuck !== undefined && isDue(stuck.retryAtMs, nowMs))
-    const lane = minBy(due, ({ stuck }) => stuck?.failures ?? 0)
+    if (retryCount >= retriesMax || !mayProbe) return undefined
+    const lane = minBy(failed, ({ stuck }) => stuck?.failures ?? 0)
     return lane && { lane, isRetry: true, isProbe: isFailing }
   }
 
@@ -105,16 +118,16 @@ export class SitePacing {
     this.#lanes.advance(lane)
     if (this.#heldUntilMs !== undefined) return
 
-    this.concurrency = Math.min(concurrencyMax, this.concurrency + 1 / concurrencyMax)
+    const capacity = this.#capacity
+    const added =
+      capacity.concurrency < (capacity.slowBelow ?? 0) ? slotsPerDelivery.throttled : slotsPerDelivery.usual
+    capacity.concurrency = Math.min(concurrencyMax, capacity.concurrency + added)
     this.#failures = 0
     this.#newFailures = 0
   }
 
   fail({ isProbe, isRetry, lane }: Attempt, event: SiteEvent, reason: string, nowMs: number): void {
-    const isCrowded = this.#inFlight.size > Math.max(1, this.concurrency / 2)
-    const failures = (lane.stuck?.failures ?? 0) + 1
-    if (isCrowded && failures <= crowdedFailuresMax) this.concurrency = Math.max(1, this.concurrency / 2)
-
+    this.#lowerSlots(isRetry, reason)
     this.#inFlight.delete(lane)
     this.#lastError = reason
     const isStored = this.#lanes.list().stored.includes(lane)
@@ -127,8 +140,29 @@ export class SitePacing {
     if (beginsHold) this.#heldUntilMs = nowMs + findBackoffMs(this.#failures)
     if (!isStored) return
 
+    const failures = (lane.stuck?.failures ?? 0) + 1
     const retryAtMs = nowMs + findBackoffMs(failures)
     lane.stuck = { eventId: event.id, kind: event.kind, failures, lastError: reason, retryAtMs }
+  }
+
+  /** Call while the failed post still counts as in flight. */
+  #lowerSlots(isRetry: boolean, reason: string): void {
+    const capacity = this.#capacity
+    const { concurrency } = capacity
+    const inFlightCount = this.#inFlight.size
+
+    if (isThrottling(reason)) {
+      // The receiver takes at most the posts that it has not refused.
+      if (inFlightCount === 1) return
+      capacity.concurrency = Math.min(concurrency, inFlightCount - 1)
+      capacity.slowBelow = Math.floor(capacity.concurrency) + 1.25
+      return
+    }
+
+    // Any other failure may be the event's own, or an outage, so a row of them counts once.
+    const beginsCrowdedRow = !isRetry && this.#failures === 0 && inFlightCount > concurrency / 2
+    if (!beginsCrowdedRow || concurrency <= concurrencyMin) return
+    capacity.concurrency = Math.max(concurrencyMin, concurrency / 2)
   }
 
   /** Ends an attempt that says nothing about the receiver, because it had no event to post or was cut short. */
