@@ -48,7 +48,8 @@ describe.runIf(hasChromium())('the home page', () => {
 
   const direct = (id: SaleId, lot: string, act: string) =>
     operator.send('POST', `/auctions/${lotIdOf(id, lot)}/${act}`, {})
-  const withdraw = (id: SaleId) => operator.send('POST', `/sales/${id}/close`, { withdraw: true, unlessReconnecting: false })
+  const withdraw = (id: SaleId) =>
+    operator.send('POST', `/sales/${id}/close`, { withdraw: true, unlessReconnecting: false })
 
   test('HOME4 the search finds open, paused and scheduled lots in that order, and saved links still open', async () => {
     const live = await createSale('Winter sale', { mode: 'live', showsAdvanceBids: true })
