@@ -27,6 +27,9 @@ const configHome = mkdtempSync(join(tmpdir(), 'martillo-config-'))
 process.env['XDG_CONFIG_HOME'] = configHome
 process.on('exit', () => rmSync(configHome, { recursive: true, force: true }))
 
+// The tests start the same build thousands of times, and compiling it is a quarter or more of each start.
+process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, 'node_modules/.cache/compile')
+
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const rank = ({ moduleId }: TestSpecification): number => {
