@@ -175,13 +175,13 @@ export class SiteDelivery {
 
   async #attempt(attempt: Attempt): Promise<void> {
     const { clock, post, stop } = this.#parts
-    const { isRetry, lane } = attempt
+    const { lane } = attempt
     await this.#catchUp(lane)
     const event = lane.events[0]?.event
     if (event === undefined || !this.#mayStart) return this.#pacing.cancel(attempt)
 
     // A retry may hang, and the delivery must not wait for an event that an operator has just skipped.
-    const signal = isRetry ? AbortSignal.any([stop, this.#ending.signal]) : stop
+    const signal = lane.stuck ? AbortSignal.any([stop, this.#ending.signal]) : stop
     const reason = await post(event, lane, signal)
     if (reason === undefined) this.#pacing.succeed(attempt)
     else if (signal.aborted) this.#pacing.cancel(attempt)

@@ -1,8 +1,8 @@
 /**
  * Decides which lane of a site's webhook may post next.
  *
- * Lanes do not wait for each other. A stuck lane has its own backoff. Retries have slots of their own, because their
- * handlers may hang. An event that got 429 is not at fault, so it returns to the slots of first attempts.
+ * Lanes do not wait for each other. A stuck lane has its own backoff. After one failure, a crowded receiver is the
+ * likely cause, so the event returns to the slots of first attempts. Further retries have slots of their own.
  *
  * One limit protects a receiver that is down. From a failure until the next delivery, retries are probes: they start one at a
  * time, with a growing gap. First attempts become probes only after `newFailuresMax` of them have failed, and go before retries.
@@ -16,10 +16,10 @@ import type { Lane, SiteLanes } from './site-lanes.ts'
 
 /** The most first attempts in flight to one webhook. A receiver that takes 50 ms then gets up to 320 events per second. */
 export const concurrencyMax = 16
-/** With fewer, one handler that hangs would hold up every sale. Only status 429 takes the slots lower. */
+/** With fewer, one handler that hangs would hold up every sale. Only a receiver that refuses two posts at a time gets fewer. */
 const concurrencyMin = 2
-/** The slots that a delivery adds. After a 429, the next slot will probably be refused again, so it returns slowly. */
-const slotsPerDelivery = { usual: 1 / 2, throttled: 1 / 16 }
+/** The slots that a delivery adds. A slot that the receiver has refused will probably be refused again, so it returns slowly. */
+const slotsPerDelivery = { usual: 1 / 2, refused: 1 / 16 }
 /** The most retries in flight, beside the first attempts. */
 const retriesMax = 4
 /** The longest wait before a failed event is due again. */
@@ -35,20 +35,18 @@ const findBackoffMs = (failures: number): number => Math.min(backoffMsMax, 500 *
 export const isDue = (atMs: number, nowMs: number): boolean =>
   atMs <= nowMs || atMs - nowMs > 2 * backoffMsMax
 
-/** Whether the receiver asked for fewer requests. A stuck event stores only the reason's text. */
-const isThrottling = (reason: string): boolean => reason.endsWith(' 429')
-
 /** What a server remembers of a receiver's capacity. */
 export interface Capacity {
   /** The slots for first attempts. */
   concurrency: number
-  /** They grow slowly while they are below this, which is a little more than the slot that last got a 429. */
+  /** They grow slowly while they are below this, which is a little more than the slot that was last refused. */
   slowBelow?: number
 }
 
 /** A lane's use of a slot, for one post. */
 export interface Attempt {
   readonly lane: Lane
+  /** Whether it uses a slot of the retries. */
   readonly isRetry: boolean
   readonly isProbe: boolean
 }
@@ -61,6 +59,8 @@ export class SitePacing {
   readonly #unreadable = new Set<Lane>()
   #failures: number
   #newFailures: number
+  /** The slots before the present row of failures. */
+  #slotsBeforeRow: number
   #probeAtMs: number
   #lastError: string | undefined
   /** Set when a lane fails that is not stored. Its backoff can only be stored as that of the whole webhook. */
@@ -69,6 +69,7 @@ export class SitePacing {
   constructor(webhook: SiteWebhook, lanes: SiteLanes, capacity: Capacity) {
     const { backlog = noBacklog, failures, lastError } = webhook
     this.#capacity = capacity
+    this.#slotsBeforeRow = Math.floor(capacity.concurrency)
     this.#lanes = lanes
     this.#failures = failures
     this.#newFailures = failures === 0 ? 0 : backlog.newFailures
@@ -90,20 +91,20 @@ export class SitePacing {
     const isFailing = this.#failures > 0
     const mayProbe = !isFailing || isDue(this.#probeAtMs, nowMs)
 
-    const due = ready.filter(({ stuck }) => stuck === undefined || isDue(stuck.retryAtMs, nowMs))
-    const [untried, failed] = partition(
-      due,
-      ({ stuck }) => stuck === undefined || isThrottling(stuck.lastError),
+    const due = ready.filter(
+      ({ stuck }) => stuck === undefined || (mayProbe && isDue(stuck.retryAtMs, nowMs)),
     )
+    const [untried, failed] = partition(due, ({ stuck }) => stuck === undefined || stuck.failures === 1)
     if (firstCount + 1 <= this.#capacity.concurrency) {
       const isProbe = untried.length > 0 && this.#newFailures + firstCount >= newFailuresMax
       // The latest sale is the probe, so that it need not wait for a long row of refused ones.
       let lane = (isProbe ? maxBy : minBy)(untried, ({ atMs }) => atMs)
       if (!isFailing || firstCount === 0) lane ??= minBy(unstored.filter(this.#isReady), ({ atMs }) => atMs)
-      if (lane !== undefined && (mayProbe || !isProbe)) return { lane, isRetry: false, isProbe }
+      if (lane !== undefined && (mayProbe || !isProbe))
+        return { lane, isRetry: false, isProbe: isProbe || (isFailing && lane.stuck !== undefined) }
     }
 
-    if (retryCount >= retriesMax || !mayProbe) return undefined
+    if (retryCount >= retriesMax) return undefined
     const lane = minBy(failed, ({ stuck }) => stuck?.failures ?? 0)
     return lane && { lane, isRetry: true, isProbe: isFailing }
   }
@@ -120,14 +121,14 @@ export class SitePacing {
 
     const capacity = this.#capacity
     const added =
-      capacity.concurrency < (capacity.slowBelow ?? 0) ? slotsPerDelivery.throttled : slotsPerDelivery.usual
+      capacity.concurrency < (capacity.slowBelow ?? 0) ? slotsPerDelivery.refused : slotsPerDelivery.usual
     capacity.concurrency = Math.min(concurrencyMax, capacity.concurrency + added)
     this.#failures = 0
     this.#newFailures = 0
   }
 
   fail({ isProbe, isRetry, lane }: Attempt, event: SiteEvent, reason: string, nowMs: number): void {
-    this.#lowerSlots(isRetry, reason)
+    if (!isRetry) this.#lowerSlots()
     this.#inFlight.delete(lane)
     this.#lastError = reason
     const isStored = this.#lanes.list().stored.includes(lane)
@@ -135,7 +136,7 @@ export class SitePacing {
     const beginsHold = !isStored && this.#heldUntilMs === undefined
 
     if (beginsRow || beginsHold || isProbe) this.#failures += 1
-    if (!isRetry) this.#newFailures += 1
+    if (lane.stuck === undefined) this.#newFailures += 1
     if (beginsRow) this.#probeAtMs = nowMs + findBackoffMs(1)
     if (beginsHold) this.#heldUntilMs = nowMs + findBackoffMs(this.#failures)
     if (!isStored) return
@@ -145,24 +146,19 @@ export class SitePacing {
     lane.stuck = { eventId: event.id, kind: event.kind, failures, lastError: reason, retryAtMs }
   }
 
-  /** Call while the failed post still counts as in flight. */
-  #lowerSlots(isRetry: boolean, reason: string): void {
+  /** A post that fails while every slot is in use takes its slot away. Call while it still counts as in flight. */
+  #lowerSlots(): void {
     const capacity = this.#capacity
-    const { concurrency } = capacity
-    const inFlightCount = this.#inFlight.size
+    const slots = Math.floor(capacity.concurrency)
+    if (this.#failures === 0) this.#slotsBeforeRow = slots
+    if (this.#inFlight.size < slots) return
 
-    if (isThrottling(reason)) {
-      // The receiver takes at most the posts that it has not refused.
-      if (inFlightCount === 1) return
-      capacity.concurrency = Math.min(concurrency, inFlightCount - 1)
-      capacity.slowBelow = Math.floor(capacity.concurrency) + 1.25
-      return
-    }
+    const slotsMin = this.#slotsBeforeRow > concurrencyMin ? concurrencyMin : 1
+    capacity.concurrency = Math.max(slotsMin, slots - 1)
 
-    // Any other failure may be the event's own, or an outage, so a row of them counts once.
-    const beginsCrowdedRow = !isRetry && this.#failures === 0 && inFlightCount > concurrency / 2
-    if (!beginsCrowdedRow || concurrency <= concurrencyMin) return
-    capacity.concurrency = Math.max(concurrencyMin, concurrency / 2)
+    // A row that takes most of the slots is an outage or a first burst, and says little about the receiver's limit.
+    const isNearLimit = capacity.concurrency >= this.#slotsBeforeRow / 2
+    capacity.slowBelow = isNearLimit ? capacity.concurrency + 1.25 : 0
   }
 
   /** Ends an attempt that says nothing about the receiver, because it had no event to post or was cut short. */
