@@ -104,6 +104,16 @@ const pagesWithoutMoney = [
   'tests/browser/ways-in.test.ts',
 ]
 
+/** The files of `npm run test:all` that take the most CPU time. They run last, and .ci/run skips them if it is short of time. */
+const heavy = [
+  'server/engine/dispatch/access-table.test.ts',
+  'server/engine/dispatch/marketplace-table.test.ts',
+  'tests/e2e/gala-journey.test.ts',
+  'tests/explore/explore.test.ts',
+  'tests/explore/orders.test.ts',
+  'tests/sim/sim.test.ts',
+]
+
 /** These only read the source and the docs, so they run with the linter, and fail first. */
 const sourceChecks = [
   'clients/web/base/newer-fields.test.ts',
@@ -225,6 +235,7 @@ const readSource = (file) => readFileSync(join(root, file), 'utf8')
 function chooseStep(file) {
   const isIn = (list) => list.some((entry) => covers(entry, file))
   if (isIn(peers) || isIn(long) || isIn(pagesWithoutMoney)) return 'peers'
+  if (isIn(heavy)) return 'heavy'
   if (isIn(sourceChecks)) return 'source'
 
   const source = readSource(file)
