@@ -201,7 +201,7 @@ const needsOwnProcess =
   /\bvi\.(?!fn\b|spyOn|restoreAllMocks|waitFor|waitUntil)|\bprocess\.(?!env\['\w+'\](?! =[^=])|execPath)|\bglobalThis\b|testing\/postgres/
 
 /** These share workers in the same way, which loads Playwright once per worker. */
-const sharingEndToEnd = ['tests/browser/']
+const browserTests = ['tests/browser/']
 
 /** These take long, so they run beside the end-to-end tests instead of holding up a shared worker. */
 const longUnit = ['tests/sim/']
@@ -240,9 +240,10 @@ function chooseStep(file) {
 
   const source = readSource(file)
   const isQuick = (isIn(mainPaths) || (isIn(engine) && !isIn(notQuick))) && !canSkip.test(source)
-  if (!isIn(unitFolders) && !isIn(sharingEndToEnd)) return isQuick ? 'smoke' : 'slow'
+  if (!isIn(unitFolders) && !isIn(browserTests)) return isQuick ? 'smoke' : 'slow'
 
-  const step = isQuick ? 'unit' : 'slow'
+  const slowStep = isIn(browserTests) ? 'browser' : 'slow'
+  const step = isQuick ? 'unit' : slowStep
   const canShare = !isIn(longUnit) && !needsOwnProcess.test(source)
   return canShare ? `${step}-shared` : step
 }

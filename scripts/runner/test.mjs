@@ -41,13 +41,17 @@ const steps = {
   'node-carrier': { vitest: ['--project', 'node-carrier', extraWorker] },
   'slow-shared': { vitest: [...projects, '--no-isolate', twoExtraWorkers, ...listFiles('slow-shared')] },
   slow: { vitest: [...projects, extraWorker, ...listFiles('slow')] },
+  'browser-shared': {
+    vitest: [...projects, '--no-isolate', twoExtraWorkers, ...listFiles('browser-shared')],
+  },
+  browser: { vitest: [...projects, extraWorker, ...listFiles('browser')] },
   heavy: { vitest: [...projects, extraWorker, ...listFiles('heavy')] },
   peers: { vitest: [...projects, ...listFiles('peers'), ...listShortenedFiles()], env: { TEST_LONG: '1' } },
   schemathesis: { node: ['scripts/fuzz/interface-fuzz.ts', '--examples', '5'] },
 }
 const quickSteps = ['build', 'unit-shared', 'unit', 'smoke']
 const checkSteps = Object.keys(steps).filter((name) => steps[name].isCheck)
-const slowSteps = [...checkSteps, 'node-carrier', 'slow-shared', 'slow', 'heavy']
+const slowSteps = [...checkSteps, 'node-carrier', 'slow-shared', 'slow', 'browser-shared', 'browser', 'heavy']
 const peerSteps = ['build', 'peers', 'schemathesis']
 
 const usage = `Usage: npm test [-- --only STEP]… [-- --skip STEP]…
