@@ -267,7 +267,10 @@ export class Recovery extends Stored {
     this.change({ departure: missing.size === 0 ? undefined : departure })
   }
 
-  /** The named bidders of stopping servers who have not arrived, if they are the majority. Any large room has twenty locked phones. */
+  /**
+   * The named bidders of stopping servers who have not arrived, if they are the majority.
+   * A minority does not count, because in any large room some phones are locked and do not reconnect.
+   */
   listStranded(): readonly number[] {
     const { sample = [], visitors = [] } = this.departure ?? {}
     return visitors.length > sample.length / 2 ? visitors : []
