@@ -56,12 +56,14 @@ class Site {
     this.#running = undefined
   }
 
-  async run(seconds: number): Promise<void> {
+  async run(seconds: number, stepMs = 1_000): Promise<void> {
     for (let second = 0; second < seconds; second++) {
       if (this.#running === undefined && isDue(this.webhook.notBeforeMs, this.#clock.nowMs())) this.#deliver()
-      await setImmediate()
-      this.#clock.advance(1_000)
-      await setImmediate()
+      for (let ms = 0; ms < 1_000; ms += stepMs) {
+        await setImmediate()
+        this.#clock.advance(stepMs)
+        await setImmediate()
+      }
     }
   }
 
@@ -232,6 +234,26 @@ test.each([
     await site.run((2 * 200) / limit)
     expect(site.taken).toHaveLength(200)
     expect(site.requested.length).toBeLessThan(270)
+  },
+)
+
+test.each([
+  [1, 10],
+  [1, 200],
+  [2, 10],
+  [2, 200],
+])(
+  'SELLER4 a receiver that takes %i quick requests concurrently is kept busy by %i sales',
+  async (limit, saleCount) => {
+    const site = new Site()
+    site.memory = createMemory()
+    site.handlerMs = 50
+    site.respond = () => (site.inFlightCount >= limit ? 'refuse' : 'ok')
+    site.add(...Array.from({ length: 200 }, (_, at) => `s${at % saleCount}-${at}`))
+
+    const busySeconds = 10 / limit
+    await site.run(busySeconds + 3, 50)
+    expect(site.taken).toHaveLength(200)
   },
 )
 

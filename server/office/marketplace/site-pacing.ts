@@ -1,26 +1,27 @@
 /**
  * Decides which lane of a site's webhook may post next.
  *
- * Lanes do not wait for each other. A stuck lane has its own backoff. After one failure, a crowded receiver is the
- * likely cause, so the event returns to the slots of first attempts. Further retries have slots of their own.
+ * Lanes do not wait for each other, and a stuck lane has its own backoff. All posts share a number of slots, which follows
+ * what the receiver takes. An event that has failed once probably met a crowded receiver, so it still counts as a first
+ * attempt. Later attempts are retries, and may use only a few of the slots.
  *
- * One limit protects a receiver that is down. From a failure until the next delivery, retries are probes: they start one at a
- * time, with a growing gap. First attempts become probes only after `newFailuresMax` of them have failed, and go before retries.
+ * A receiver that is down gets few requests. From a failure until the next delivery, retries start one at a time, with a
+ * growing gap. Such a post is called a probe. First attempts become probes only after `newFailuresMax` of them have failed.
  * Source: docs/internals/spec.md SELLER4.
  */
-import { maxBy, minBy, partition } from 'es-toolkit'
+import { clamp, maxBy, minBy, partition } from 'es-toolkit'
 import type { SiteEvent } from '../../../protocol/office/billing/marketplace.ts'
 import { noBacklog } from './site-backlog.ts'
 import type { SiteWebhook } from './site-events.ts'
 import type { Lane, SiteLanes } from './site-lanes.ts'
 
-/** The most first attempts in flight to one webhook. A receiver that takes 50 ms then gets up to 320 events per second. */
+/** The most posts in flight to one webhook. A receiver that takes 50 ms then gets up to 320 events per second. */
 export const concurrencyMax = 16
 /** With fewer, one handler that hangs would hold up every sale. Only a receiver that refuses two posts at a time gets fewer. */
 const concurrencyMin = 2
-/** The slots that a delivery adds. A slot that the receiver has refused will probably be refused again, so it returns slowly. */
-const slotsPerDelivery = { usual: 1 / 2, refused: 1 / 16 }
-/** The most retries in flight, beside the first attempts. */
+/** The slots that a delivery adds. A slot is doubtful if the receiver has refused it, or if those below it are not all in use. */
+const slotsPerDelivery = { usual: 1 / 2, doubtful: 1 / 16 }
+/** The most retries in flight. */
 const retriesMax = 4
 /** The longest wait before a failed event is due again. */
 const backoffMsMax = 300_000
@@ -37,16 +38,18 @@ export const isDue = (atMs: number, nowMs: number): boolean =>
 
 /** What a server remembers of a receiver's capacity. */
 export interface Capacity {
-  /** The slots for first attempts. */
+  /** The slots for posts. */
   concurrency: number
   /** They grow slowly while they are below this, which is a little more than the slot that was last refused. */
   slowBelow?: number
+  /** The slots before the latest row of failures, which may outlast a lease. */
+  slotsBeforeRow?: number
 }
 
 /** A lane's use of a slot, for one post. */
 export interface Attempt {
   readonly lane: Lane
-  /** Whether it uses a slot of the retries. */
+  /** Whether its event has failed more than once. */
   readonly isRetry: boolean
   readonly isProbe: boolean
 }
@@ -59,8 +62,6 @@ export class SitePacing {
   readonly #unreadable = new Set<Lane>()
   #failures: number
   #newFailures: number
-  /** The slots before the present row of failures. */
-  #slotsBeforeRow: number
   #probeAtMs: number
   #lastError: string | undefined
   /** Set when a lane fails that is not stored. Its backoff can only be stored as that of the whole webhook. */
@@ -69,7 +70,6 @@ export class SitePacing {
   constructor(webhook: SiteWebhook, lanes: SiteLanes, capacity: Capacity) {
     const { backlog = noBacklog, failures, lastError } = webhook
     this.#capacity = capacity
-    this.#slotsBeforeRow = Math.floor(capacity.concurrency)
     this.#lanes = lanes
     this.#failures = failures
     this.#newFailures = failures === 0 ? 0 : backlog.newFailures
@@ -84,29 +84,31 @@ export class SitePacing {
   /** Returns an attempt that may start now, if there is one. Call `start` before choosing another. */
   choose(nowMs: number): Attempt | undefined {
     if (this.#heldUntilMs !== undefined) return undefined
+    const slots = Math.floor(this.#capacity.concurrency)
+    if (this.#inFlight.size >= slots) return undefined
+
     const { stored, unstored } = this.#lanes.list()
-    const ready = stored.filter(this.#isReady)
     const retryCount = [...this.#inFlight.values()].filter(({ isRetry }) => isRetry).length
     const firstCount = this.#inFlight.size - retryCount
     const isFailing = this.#failures > 0
     const mayProbe = !isFailing || isDue(this.#probeAtMs, nowMs)
-
-    const due = ready.filter(
-      ({ stuck }) => stuck === undefined || (mayProbe && isDue(stuck.retryAtMs, nowMs)),
-    )
+    const due = stored
+      .filter(this.#isReady)
+      .filter(({ stuck }) => stuck === undefined || (mayProbe && isDue(stuck.retryAtMs, nowMs)))
     const [untried, failed] = partition(due, ({ stuck }) => stuck === undefined || stuck.failures === 1)
-    if (firstCount + 1 <= this.#capacity.concurrency) {
-      const isProbe = untried.length > 0 && this.#newFailures + firstCount >= newFailuresMax
-      // The latest sale is the probe, so that it need not wait for a long row of refused ones.
-      let lane = (isProbe ? maxBy : minBy)(untried, ({ atMs }) => atMs)
-      if (!isFailing || firstCount === 0) lane ??= minBy(unstored.filter(this.#isReady), ({ atMs }) => atMs)
-      if (lane !== undefined && (mayProbe || !isProbe))
-        return { lane, isRetry: false, isProbe: isProbe || (isFailing && lane.stuck !== undefined) }
-    }
 
-    if (retryCount >= retriesMax) return undefined
-    const lane = minBy(failed, ({ stuck }) => stuck?.failures ?? 0)
-    return lane && { lane, isRetry: true, isProbe: isFailing }
+    // A retry may hang, so retries leave a slot free for first attempts, unless there is only one.
+    const mayRetry = retryCount < clamp(slots - 1, 1, retriesMax)
+    const retried = mayRetry ? minBy(failed, ({ stuck }) => stuck?.failures ?? 0) : undefined
+    const retry = retried && { lane: retried, isRetry: true, isProbe: isFailing }
+    if (retry !== undefined && !isFailing) return retry
+
+    const isProbe = untried.length > 0 && this.#newFailures + firstCount >= newFailuresMax
+    // The latest sale is the probe, so that it need not wait for a long row of refused ones.
+    let lane = (isProbe ? maxBy : minBy)(untried, ({ atMs }) => atMs)
+    if (!isFailing || firstCount === 0) lane ??= minBy(unstored.filter(this.#isReady), ({ atMs }) => atMs)
+    if (lane === undefined || (isProbe && !mayProbe)) return retry
+    return { lane, isRetry: false, isProbe: isProbe || (isFailing && lane.stuck !== undefined) }
   }
 
   start(attempt: Attempt, nowMs: number): void {
@@ -115,13 +117,14 @@ export class SitePacing {
   }
 
   succeed({ lane }: Attempt): void {
+    const capacity = this.#capacity
+    const isFull = this.#inFlight.size >= Math.floor(capacity.concurrency)
     this.#inFlight.delete(lane)
     this.#lanes.advance(lane)
     if (this.#heldUntilMs !== undefined) return
 
-    const capacity = this.#capacity
-    const added =
-      capacity.concurrency < (capacity.slowBelow ?? 0) ? slotsPerDelivery.refused : slotsPerDelivery.usual
+    const isPromising = isFull && capacity.concurrency >= (capacity.slowBelow ?? 0)
+    const added = isPromising ? slotsPerDelivery.usual : slotsPerDelivery.doubtful
     capacity.concurrency = Math.min(concurrencyMax, capacity.concurrency + added)
     this.#failures = 0
     this.#newFailures = 0
@@ -146,18 +149,24 @@ export class SitePacing {
     lane.stuck = { eventId: event.id, kind: event.kind, failures, lastError: reason, retryAtMs }
   }
 
-  /** A post that fails while every slot is in use takes its slot away. Call while it still counts as in flight. */
+  /**
+   * A failure is a sign of a crowded receiver if every slot is in use, or if it follows another failure while other posts are in flight.
+   * The slots then fall below the number in use. Call while the post still counts as in flight.
+   */
   #lowerSlots(): void {
     const capacity = this.#capacity
     const slots = Math.floor(capacity.concurrency)
-    if (this.#failures === 0) this.#slotsBeforeRow = slots
-    if (this.#inFlight.size < slots) return
+    if (this.#failures === 0) capacity.slotsBeforeRow = slots
+    const { slotsBeforeRow = concurrencyMax } = capacity
+    const used = this.#inFlight.size
+    const isCrowded = used >= slots || (this.#failures > 0 && used > 1)
+    if (!isCrowded) return
 
-    const slotsMin = this.#slotsBeforeRow > concurrencyMin ? concurrencyMin : 1
-    capacity.concurrency = Math.max(slotsMin, slots - 1)
+    const slotsMin = slotsBeforeRow > concurrencyMin ? concurrencyMin : 1
+    capacity.concurrency = Math.max(slotsMin, Math.min(slots, used) - 1)
 
     // A row that takes most of the slots is an outage or a first burst, and says little about the receiver's limit.
-    const isNearLimit = capacity.concurrency >= this.#slotsBeforeRow / 2
+    const isNearLimit = capacity.concurrency >= slotsBeforeRow / 2
     capacity.slowBelow = isNearLimit ? capacity.concurrency + 1.25 : 0
   }
 
