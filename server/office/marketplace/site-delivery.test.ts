@@ -6,7 +6,8 @@ import type { SiteEvent } from '../../../protocol/office/billing/marketplace.ts'
 import { listStuckEvents, skipEvent } from './site-backlog.ts'
 import { type DeliveryMemory, SiteDelivery } from './site-delivery.ts'
 import type { SitePage, SiteWebhook } from './site-events.ts'
-import { concurrencyMax, isDue } from './site-pacing.ts'
+import { isDue } from './site-pacing.ts'
+import { SiteSlots } from './site-slots.ts'
 
 const eventsPerPage = 20
 const hourSeconds = 3_600
@@ -14,7 +15,7 @@ const timeoutMs = 15_000
 
 type Response = 'ok' | 'refuse' | 'hang'
 
-const createMemory = (): DeliveryMemory => ({ concurrency: concurrencyMax, delivered: new Map() })
+const createMemory = (): DeliveryMemory => ({ slots: new SiteSlots(), delivered: new Map() })
 
 class Site {
   webhook: SiteWebhook = {
@@ -141,7 +142,7 @@ test('SELLER4 an event that has failed for hours delays no other sale, and its o
   site.respond = failFor('a-0')
   site.add('a-0')
   await site.run(2 * hourSeconds)
-  expect(site.requested.length).toBeLessThan(40)
+  expect(site.requested.length).toBeLessThan(120)
 
   for (const id of listIds('b', 300)) site.add(id, id.replace('b', 'a').replace('-0', '-300'))
   await site.run(1)
@@ -256,6 +257,40 @@ test.each([
     expect(site.taken).toHaveLength(200)
   },
 )
+
+test.each([3, 12])(
+  'SELLER4 handlers that hang for %i sales of a quiet site delay no later sale',
+  async (count) => {
+    const site = new Site()
+    site.memory = createMemory()
+    site.respond = (id) => (id.startsWith('good') ? 'ok' : 'hang')
+    site.add(...listSales(count))
+    await site.run(20)
+
+    for (const id of listSales(30, 'good')) {
+      site.add(id)
+      await site.run(3)
+      expect(site.taken.at(-1)).toBe(id)
+    }
+  },
+)
+
+test('SELLER4 restarts of the receiver do not slow a later burst', async () => {
+  const site = new Site()
+  site.memory = createMemory()
+  site.handlerMs = 1_000
+  for (const prefix of ['a', 'b']) {
+    site.respond = () => 'refuse'
+    site.add(...listSales(3, prefix))
+    await site.run(3)
+    site.respond = () => 'ok'
+    await site.run(40)
+  }
+
+  site.add(...listSales(48))
+  await site.run(4)
+  expect(site.taken).toHaveLength(54)
+})
 
 test('SELLER4 a short outage leaves the pace as it was, and its events do not wait for the newer ones', async () => {
   const site = new Site()

@@ -9,7 +9,8 @@ import { type Clock, sleep } from '../../../lib/runtime/clock.ts'
 import type { SiteEvent } from '../../../protocol/office/billing/marketplace.ts'
 import type { SitePage, SiteWebhook } from './site-events.ts'
 import { type Delivered, type Lane, SiteLanes } from './site-lanes.ts'
-import { type Attempt, type Capacity, SitePacing } from './site-pacing.ts'
+import { type Attempt, SitePacing } from './site-pacing.ts'
+import type { SiteSlots } from './site-slots.ts'
 
 /** How often a server looks for new events, and renews a lease. */
 export const checkEveryMs = 1_000
@@ -17,7 +18,8 @@ export const checkEveryMs = 1_000
 const startWithinMs = 3_000
 
 /** What a server remembers of a webhook from one lease to the next. */
-export interface DeliveryMemory extends Capacity {
+export interface DeliveryMemory {
+  readonly slots: SiteSlots
   readonly delivered: Delivered
 }
 
@@ -57,7 +59,7 @@ export class SiteDelivery {
     this.#parts = parts
     this.#webhook = webhook
     this.#lanes = new SiteLanes(webhook, parts.groupCount, parts.storedLanesMax, memory.delivered)
-    this.#pacing = new SitePacing(webhook, this.#lanes, memory)
+    this.#pacing = new SitePacing(webhook, this.#lanes, memory.slots, parts.timeoutMs)
   }
 
   /** Call it once. Resolves when no post is in flight. Rejects with `ClusterError`. */
@@ -183,7 +185,7 @@ export class SiteDelivery {
     // A retry may hang, and the delivery must not wait for an event that an operator has just skipped.
     const signal = lane.stuck ? AbortSignal.any([stop, this.#ending.signal]) : stop
     const reason = await post(event, lane, signal)
-    if (reason === undefined) this.#pacing.succeed(attempt)
+    if (reason === undefined) this.#pacing.succeed(attempt, clock.nowMs())
     else if (signal.aborted) this.#pacing.cancel(attempt)
     else this.#pacing.fail(attempt, event, reason, clock.nowMs())
   }

@@ -1,8 +1,8 @@
 /**
  * Decides which lane of a site's webhook may post next.
  *
- * Lanes do not wait for each other, and a stuck lane has its own backoff. All posts share a number of slots, which follows
- * what the receiver takes. An event that has failed once probably met a crowded receiver, so it still counts as a first
+ * Lanes do not wait for each other, and a stuck lane has its own backoff. All posts share the slots of
+ * site-slots.ts. An event that has failed once probably met a crowded receiver, so it still counts as a first
  * attempt. Later attempts are retries, and may use only a few of the slots.
  *
  * A receiver that is down gets few requests. From a failure until the next delivery, retries start one at a time, with a
@@ -14,13 +14,10 @@ import type { SiteEvent } from '../../../protocol/office/billing/marketplace.ts'
 import { noBacklog } from './site-backlog.ts'
 import type { SiteWebhook } from './site-events.ts'
 import type { Lane, SiteLanes } from './site-lanes.ts'
+import type { SiteSlots } from './site-slots.ts'
 
-/** The most posts in flight to one webhook. A receiver that takes 50 ms then gets up to 320 events per second. */
-export const concurrencyMax = 16
-/** With fewer, one handler that hangs would hold up every sale. Only a receiver that refuses two posts at a time gets fewer. */
-const concurrencyMin = 2
-/** The slots that a delivery adds. A slot is doubtful if the receiver has refused it, or if those below it are not all in use. */
-const slotsPerDelivery = { usual: 1 / 2, doubtful: 1 / 16 }
+/** An event that has failed before may hang, so its post gives up its slot after this time. */
+const repeatHoldsSlotMs = 900
 /** The most retries in flight. */
 const retriesMax = 4
 /** The longest wait before a failed event is due again. */
@@ -32,19 +29,12 @@ const probeGapMsMax = 30_000
 
 const findBackoffMs = (failures: number): number => Math.min(backoffMsMax, 500 * 2 ** failures)
 
+/** An event's own backoff grows slowly, because a busy receiver may refuse a good event many times. */
+const findEventBackoffMs = (failures: number): number => Math.min(backoffMsMax, 1_000 * failures)
+
 /** A longer wait than any backoff delay was set by a wrong clock. */
 export const isDue = (atMs: number, nowMs: number): boolean =>
   atMs <= nowMs || atMs - nowMs > 2 * backoffMsMax
-
-/** What a server remembers of a receiver's capacity. */
-export interface Capacity {
-  /** The slots for posts. */
-  concurrency: number
-  /** They grow slowly while they are below this, which is a little more than the slot that was last refused. */
-  slowBelow?: number
-  /** The slots before the latest row of failures, which may outlast a lease. */
-  slotsBeforeRow?: number
-}
 
 /** A lane's use of a slot, for one post. */
 export interface Attempt {
@@ -52,10 +42,12 @@ export interface Attempt {
   /** Whether its event has failed more than once. */
   readonly isRetry: boolean
   readonly isProbe: boolean
+  readonly startedAtMs: number
 }
 
 export class SitePacing {
-  readonly #capacity: Capacity
+  readonly #slots: SiteSlots
+  readonly #timeoutMs: number
   readonly #lanes: SiteLanes
   readonly #inFlight = new Map<Lane, Attempt>()
   /** Lanes whose pages could not be read. They wait for `retryReads`. */
@@ -67,9 +59,10 @@ export class SitePacing {
   /** Set when a lane fails that is not stored. Its backoff can only be stored as that of the whole webhook. */
   #heldUntilMs: number | undefined
 
-  constructor(webhook: SiteWebhook, lanes: SiteLanes, capacity: Capacity) {
+  constructor(webhook: SiteWebhook, lanes: SiteLanes, slots: SiteSlots, timeoutMs: number) {
     const { backlog = noBacklog, failures, lastError } = webhook
-    this.#capacity = capacity
+    this.#slots = slots
+    this.#timeoutMs = timeoutMs
     this.#lanes = lanes
     this.#failures = failures
     this.#newFailures = failures === 0 ? 0 : backlog.newFailures
@@ -84,8 +77,8 @@ export class SitePacing {
   /** Returns an attempt that may start now, if there is one. Call `start` before choosing another. */
   choose(nowMs: number): Attempt | undefined {
     if (this.#heldUntilMs !== undefined) return undefined
-    const slots = Math.floor(this.#capacity.concurrency)
-    if (this.#inFlight.size >= slots) return undefined
+    const slots = this.#slots.count(this.#inFlight.size, nowMs)
+    if (this.#countHeldSlots(nowMs) >= slots) return undefined
 
     const { stored, unstored } = this.#lanes.list()
     const retryCount = [...this.#inFlight.values()].filter(({ isRetry }) => isRetry).length
@@ -97,10 +90,10 @@ export class SitePacing {
       .filter(({ stuck }) => stuck === undefined || (mayProbe && isDue(stuck.retryAtMs, nowMs)))
     const [untried, failed] = partition(due, ({ stuck }) => stuck === undefined || stuck.failures === 1)
 
-    // A retry may hang, so retries leave a slot free for first attempts, unless there is only one.
+    // Retries leave a slot free for first attempts, unless there is only one.
     const mayRetry = retryCount < clamp(slots - 1, 1, retriesMax)
     const retried = mayRetry ? minBy(failed, ({ stuck }) => stuck?.failures ?? 0) : undefined
-    const retry = retried && { lane: retried, isRetry: true, isProbe: isFailing }
+    const retry = retried && { lane: retried, isRetry: true, isProbe: isFailing, startedAtMs: nowMs }
     if (retry !== undefined && !isFailing) return retry
 
     const isProbe = untried.length > 0 && this.#newFailures + firstCount >= newFailuresMax
@@ -108,7 +101,22 @@ export class SitePacing {
     let lane = (isProbe ? maxBy : minBy)(untried, ({ atMs }) => atMs)
     if (!isFailing || firstCount === 0) lane ??= minBy(unstored.filter(this.#isReady), ({ atMs }) => atMs)
     if (lane === undefined || (isProbe && !mayProbe)) return retry
-    return { lane, isRetry: false, isProbe: isProbe || (isFailing && lane.stuck !== undefined) }
+    return {
+      lane,
+      isRetry: false,
+      isProbe: isProbe || (isFailing && lane.stuck !== undefined),
+      startedAtMs: nowMs,
+    }
+  }
+
+  #countHeldSlots(nowMs: number): number {
+    const holdsSlot = ({ lane, startedAtMs }: Attempt): boolean =>
+      lane.stuck === undefined || nowMs - startedAtMs < repeatHoldsSlotMs
+    return [...this.#inFlight.values()].filter(holdsSlot).length
+  }
+
+  #isSlow({ startedAtMs }: Attempt, nowMs: number): boolean {
+    return nowMs - startedAtMs >= this.#timeoutMs / 2
   }
 
   start(attempt: Attempt, nowMs: number): void {
@@ -116,22 +124,20 @@ export class SitePacing {
     if (attempt.isProbe) this.#probeAtMs = nowMs + Math.min(probeGapMsMax, findBackoffMs(this.#failures + 1))
   }
 
-  succeed({ lane }: Attempt): void {
-    const capacity = this.#capacity
-    const isFull = this.#inFlight.size >= Math.floor(capacity.concurrency)
-    this.#inFlight.delete(lane)
-    this.#lanes.advance(lane)
+  succeed(attempt: Attempt, nowMs: number): void {
+    const used = this.#inFlight.size
+    this.#inFlight.delete(attempt.lane)
+    this.#lanes.advance(attempt.lane)
     if (this.#heldUntilMs !== undefined) return
 
-    const isPromising = isFull && capacity.concurrency >= (capacity.slowBelow ?? 0)
-    const added = isPromising ? slotsPerDelivery.usual : slotsPerDelivery.doubtful
-    capacity.concurrency = Math.min(concurrencyMax, capacity.concurrency + added)
+    this.#slots.noteDelivery(used, this.#isSlow(attempt, nowMs))
     this.#failures = 0
     this.#newFailures = 0
   }
 
-  fail({ isProbe, isRetry, lane }: Attempt, event: SiteEvent, reason: string, nowMs: number): void {
-    if (!isRetry) this.#lowerSlots()
+  fail(attempt: Attempt, event: SiteEvent, reason: string, nowMs: number): void {
+    const { isProbe, lane } = attempt
+    this.#lowerSlots(attempt, nowMs)
     this.#inFlight.delete(lane)
     this.#lastError = reason
     const isStored = this.#lanes.list().stored.includes(lane)
@@ -145,29 +151,17 @@ export class SitePacing {
     if (!isStored) return
 
     const failures = (lane.stuck?.failures ?? 0) + 1
-    const retryAtMs = nowMs + findBackoffMs(failures)
+    const retryAtMs = nowMs + findEventBackoffMs(failures)
     lane.stuck = { eventId: event.id, kind: event.kind, failures, lastError: reason, retryAtMs }
   }
 
-  /**
-   * A failure is a sign of a crowded receiver if every slot is in use, or if it follows another failure while other posts are in flight.
-   * The slots then fall below the number in use. Call while the post still counts as in flight.
-   */
-  #lowerSlots(): void {
-    const capacity = this.#capacity
-    const slots = Math.floor(capacity.concurrency)
-    if (this.#failures === 0) capacity.slotsBeforeRow = slots
-    const { slotsBeforeRow = concurrencyMax } = capacity
-    const used = this.#inFlight.size
-    const isCrowded = used >= slots || (this.#failures > 0 && used > 1)
-    if (!isCrowded) return
-
-    const slotsMin = slotsBeforeRow > concurrencyMin ? concurrencyMin : 1
-    capacity.concurrency = Math.max(slotsMin, Math.min(slots, used) - 1)
-
-    // A row that takes most of the slots is an outage or a first burst, and says little about the receiver's limit.
-    const isNearLimit = capacity.concurrency >= slotsBeforeRow / 2
-    capacity.slowBelow = isNearLimit ? capacity.concurrency + 1.25 : 0
+  /** An event that keeps failing says nothing about the receiver's limit. Call while the post still counts as in flight. */
+  #lowerSlots(attempt: Attempt, nowMs: number): void {
+    if (!this.#isSlow(attempt, nowMs)) {
+      if (!attempt.isRetry) this.#slots.noteRefusal(this.#inFlight.size, this.#failures > 0, nowMs)
+    } else if (attempt.lane.stuck === undefined) {
+      this.#slots.noteTimeout(this.#countHeldSlots(nowMs), attempt.startedAtMs, nowMs)
+    }
   }
 
   /** Ends an attempt that says nothing about the receiver, because it had no event to post or was cut short. */
