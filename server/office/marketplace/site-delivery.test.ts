@@ -292,6 +292,34 @@ test('SELLER4 restarts of the receiver do not slow a later burst', async () => {
   expect(site.taken).toHaveLength(54)
 })
 
+test('SELLER4 an event that failed through an outage does not wait until refused ones have failed as often', async () => {
+  const site = new Site()
+  site.memory = createMemory()
+  site.respond = () => 'refuse'
+  site.add('good-1')
+  await site.run(595)
+  site.add(...listSales(3))
+  await site.run(5)
+
+  site.respond = (id) => (id === 'good-1' ? 'ok' : 'refuse')
+  await site.run(180)
+  expect(site.taken).toEqual(['good-1'])
+})
+
+test('SELLER4 a slow receiver keeps up after a short outage, and gets at most 16 posts at a time', async () => {
+  const site = new Site()
+  site.memory = createMemory()
+  site.handlerMs = 8_000
+  for (const [at, id] of listSales(100).entries()) {
+    site.respond = () => (at >= 10 && at < 15 ? 'refuse' : 'ok')
+    site.add(id)
+    await site.run(2)
+    expect(site.inFlightCount).toBeLessThanOrEqual(16)
+  }
+  await site.run(10)
+  expect(site.taken).toHaveLength(100)
+})
+
 test('SELLER4 a short outage leaves the pace as it was, and its events do not wait for the newer ones', async () => {
   const site = new Site()
   site.memory = createMemory()

@@ -14,7 +14,7 @@ import type { SiteEvent } from '../../../protocol/office/billing/marketplace.ts'
 import { noBacklog } from './site-backlog.ts'
 import type { SiteWebhook } from './site-events.ts'
 import type { Lane, SiteLanes } from './site-lanes.ts'
-import type { SiteSlots } from './site-slots.ts'
+import { type SiteSlots, slotsMax } from './site-slots.ts'
 
 /** An event that has failed before may hang, so its post gives up its slot after this time. */
 const repeatHoldsSlotMs = 900
@@ -78,7 +78,7 @@ export class SitePacing {
   choose(nowMs: number): Attempt | undefined {
     if (this.#heldUntilMs !== undefined) return undefined
     const slots = this.#slots.count(this.#inFlight.size, nowMs)
-    if (this.#countHeldSlots(nowMs) >= slots) return undefined
+    if (this.#countHeldSlots(nowMs) >= slots || this.#inFlight.size >= slotsMax) return undefined
 
     const { stored, unstored } = this.#lanes.list()
     const retryCount = [...this.#inFlight.values()].filter(({ isRetry }) => isRetry).length
@@ -92,7 +92,7 @@ export class SitePacing {
 
     // Retries leave a slot free for first attempts, unless there is only one.
     const mayRetry = retryCount < clamp(slots - 1, 1, retriesMax)
-    const retried = mayRetry ? minBy(failed, ({ stuck }) => stuck?.failures ?? 0) : undefined
+    const retried = mayRetry ? this.#chooseRetry(failed) : undefined
     const retry = retried && { lane: retried, isRetry: true, isProbe: isFailing, startedAtMs: nowMs }
     if (retry !== undefined && !isFailing) return retry
 
@@ -107,6 +107,12 @@ export class SitePacing {
       isProbe: isProbe || (isFailing && lane.stuck !== undefined),
       startedAtMs: nowMs,
     }
+  }
+
+  /** Few failures suggest a good event, but so does a long wait through an outage. So probes alternate between the two. */
+  #chooseRetry(failed: readonly Lane[]): Lane | undefined {
+    const order = this.#failures % 2 === 0 ? 'failures' : 'retryAtMs'
+    return minBy(failed, ({ stuck }) => stuck?.[order] ?? 0)
   }
 
   #countHeldSlots(nowMs: number): number {
@@ -130,7 +136,7 @@ export class SitePacing {
     this.#lanes.advance(attempt.lane)
     if (this.#heldUntilMs !== undefined) return
 
-    this.#slots.noteDelivery(used, this.#isSlow(attempt, nowMs))
+    this.#slots.noteDelivery(used, this.#isSlow(attempt, nowMs), attempt.startedAtMs, nowMs)
     this.#failures = 0
     this.#newFailures = 0
   }
@@ -158,7 +164,7 @@ export class SitePacing {
   /** An event that keeps failing says nothing about the receiver's limit. Call while the post still counts as in flight. */
   #lowerSlots(attempt: Attempt, nowMs: number): void {
     if (!this.#isSlow(attempt, nowMs)) {
-      if (!attempt.isRetry) this.#slots.noteRefusal(this.#inFlight.size, this.#failures > 0, nowMs)
+      if (!attempt.isRetry) this.#slots.noteRefusal(this.#inFlight.size, nowMs)
     } else if (attempt.lane.stuck === undefined) {
       this.#slots.noteTimeout(this.#countHeldSlots(nowMs), attempt.startedAtMs, nowMs)
     }

@@ -7,13 +7,15 @@
  */
 
 /** The most slots. A receiver that takes 50 ms then gets up to 320 events per second. */
-const slotsMax = 16
+export const slotsMax = 16
 /** With fewer, one handler that hangs would hold up every sale. Only a receiver that refuses two posts at a time gets fewer. */
 const slotsMin = 2
 /** The slots that a delivery adds. A slot is doubtful if it has failed before, or if those below it are not all in use. */
 const slotsPerDelivery = { usual: 1 / 2, doubtful: 1 / 16 }
 /** With a lower value, a limited receiver gets more bursts. With a higher one, a restart slows the deliveries for longer. */
 const forgetAfterMs = 30_000
+/** How long slots stay doubtful after a timeout. Each attempt beyond a queue's limit costs the receiver duplicates. */
+const cautionMs = 300_000
 
 export class SiteSlots {
   #slots = slotsMax
@@ -21,7 +23,9 @@ export class SiteSlots {
   #doubtfulBelow = 0
   #slotsBeforeRow = slotsMax
   #limitedAtMs = 0
-  #halvedAtMs = 0
+  #halvedAtMs = Number.NEGATIVE_INFINITY
+  /** When the present row of refusals began. It ends when a post that started later is delivered. */
+  #rowBeganAtMs: number | undefined
 
   get #count(): number {
     return Math.floor(this.#slots)
@@ -38,17 +42,22 @@ export class SiteSlots {
   }
 
   /** `isSlow` says that the post came close to its timeout, so that one more might not fit in the receiver's queue. */
-  noteDelivery(used: number, isSlow: boolean): void {
-    const isDoubtful = used < this.#count || this.#slots < this.#doubtfulBelow
-    if (isDoubtful && isSlow) return
+  noteDelivery(used: number, isSlow: boolean, startedAtMs: number, nowMs: number): void {
+    if (startedAtMs >= (this.#rowBeganAtMs ?? 0)) this.#rowBeganAtMs = undefined
+
+    const isCautious = nowMs - this.#halvedAtMs < cautionMs
+    if (isCautious && isSlow) return
+    const isDoubtful = isCautious || used < this.#count || this.#slots < this.#doubtfulBelow
     const added = isDoubtful ? slotsPerDelivery.doubtful : slotsPerDelivery.usual
     this.#slots = Math.min(slotsMax, this.#slots + added)
   }
 
-  /** A refusal shows a limit if every slot is in use, or if it follows another failure while other posts are in flight. */
-  noteRefusal(used: number, followsFailure: boolean, nowMs: number): void {
-    if (!followsFailure) this.#slotsBeforeRow = this.#count
-    if (used < this.#count && !(followsFailure && used > 1)) return
+  /** A refusal shows a limit if every slot is in use, or if it follows another refusal while other posts are in flight. */
+  noteRefusal(used: number, nowMs: number): void {
+    const isInRow = this.#rowBeganAtMs !== undefined
+    this.#rowBeganAtMs ??= nowMs
+    if (!isInRow) this.#slotsBeforeRow = this.#count
+    if (used < this.#count && !(isInRow && used > 1)) return
 
     const fewest = this.#slotsBeforeRow > slotsMin ? slotsMin : 1
     this.#slots = Math.max(fewest, Math.min(this.#count, used) - 1)
@@ -63,7 +72,6 @@ export class SiteSlots {
   noteTimeout(used: number, startedAtMs: number, nowMs: number): void {
     if (used < this.#count || startedAtMs < this.#halvedAtMs) return
     this.#slots = Math.max(slotsMin, this.#slots / 2)
-    this.#doubtfulBelow = slotsMax
     this.#halvedAtMs = nowMs
   }
 }
