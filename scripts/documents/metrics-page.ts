@@ -22,6 +22,7 @@ import {
 import { serverMetrics } from '../../server/engine/metrics.ts'
 import { measureOrderServices } from '../../server/office/after-sale/health.ts'
 import { measureIntents } from '../../server/office/intents.ts'
+import { measureSiteWebhooks } from '../../server/office/marketplace/site-webhooks.ts'
 import { backlogGauges, deadLetterGauge, orderCounters } from '../../services/after-sale/after-sale.ts'
 import { notifierCounters } from '../../services/notifier/counters.ts'
 import { afterSaleRoles, formatCode, formatRoles, formatRoleTables, generatedNote } from './markdown.ts'
@@ -46,6 +47,11 @@ const sources: readonly Source[] = [
     declare: (metrics) => serverMetrics(metrics, { sockets: unread, subscriptions: unread, ready: unread }),
   },
   { topic: 'Servers', servedBy: ['start', 'server'], declare: (metrics) => measureIntents(metrics, unread) },
+  {
+    topic: 'Servers',
+    servedBy: ['start', 'server'],
+    declare: (metrics) => measureSiteWebhooks(metrics, unread),
+  },
   { topic: 'Servers', servedBy: ['server'], declare: linkCounter },
   { topic: 'State nodes', servedBy: ['state'], declare: (metrics) => measureNode(metrics, unread) },
   { topic: 'State nodes', servedBy: ['start', 'state'], declare: rareCounters },
