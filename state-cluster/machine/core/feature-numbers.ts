@@ -140,4 +140,6 @@ export const featureNumbers = {
   keyed_cancels: 64,
   /** A site's backend has a role, a failing event of its webhook delays only its own sale, ended offers are reported, and requested mail is sent once. */
   site_backends: 65,
+  /** A win cuts a paddle's other maximums to its limit, a bid that staff enter counts in full, and a lot's text follows its consignor. */
+  counted_book: 66,
 } as const satisfies Readonly<Record<string, number>>
