@@ -9,11 +9,13 @@ import { splitChoice, tabulateColumns } from './column-table.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, note } from './io.ts'
 import { type FixOptions, readFixes, skipInvalid } from './row-fixes.ts'
-import { explainTableErrors, mentionOption, printNotices } from './table-file.ts'
+import { confirmEncoding, explainTableErrors, mentionOption, printNotices } from './table-file.ts'
 import { readBytes } from './text-file.ts'
 
 export interface GuestFileOptions extends FileOptions, FixOptions {
   readonly column?: readonly string[]
+  readonly dryRun?: true
+  readonly json?: true
 }
 
 /** Faults or notices of one kind that are printed before the rest are only counted. */
@@ -35,6 +37,7 @@ export async function readGuestFile(
   const { column = [], encoding, sheet } = options
   const list = await explainTableErrors(file, async () => {
     const table = await readGuestTable(readBytes(file, tableBytesMax), { encoding, sheet })
+    await confirmEncoding(io, file, table, options)
     const columns = column.reduce(choose, mapGuestColumns(table))
     note(
       io,

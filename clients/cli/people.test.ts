@@ -20,6 +20,40 @@ function save(name: string, content: string | Uint8Array): string {
   return join(folder.path, name)
 }
 
+it('CLI14: stores a guessed character set only if a person confirms it', async () => {
+  const sale = String((await house.ask('/sales', { token: seller, body: { title: 'Gala' } })).body['id'])
+  const env = { MARTILLO_URL: house.server.url, MARTILLO_DATA_DIR: folder.path, MARTILLO_TOKEN: seller }
+  const file = save(
+    'windows.csv',
+    Buffer.from('Name\r\nJosé Muñoz\r\nMaría Peña\r\nRamón Díaz\r\n', 'latin1'),
+  )
+  const questions: string[] = []
+  const run = (answer: string | undefined, ...argv: string[]) => {
+    const prompt = async (question: string) => {
+      questions.push(question)
+      return answer ?? ''
+    }
+    return startVerb(['people', ...argv, '--sale', sale], env, answer === undefined ? undefined : prompt)
+      .ended
+  }
+
+  const refusal = {
+    code: 2,
+    stderr: expect.stringMatching(/not in Unicode.*José Muñoz.*--encoding windows-1252/),
+  }
+  expect(await run(undefined, 'import', file)).toMatchObject(refusal)
+  expect((await run('y', 'import', file, '--json')).code).toBe(2)
+  expect((await run('y', 'import', file, '--dry-run')).code).toBe(0)
+  expect(questions).toEqual([])
+  expect(await run('', 'import', file)).toMatchObject(refusal)
+  expect(questions).toEqual([expect.stringContaining('"María Peña"')])
+  expect((await run(undefined, 'list')).stdout).toContain('nobody')
+
+  expect((await run('y', 'import', file)).stdout).toContain('3 added')
+  expect((await run(undefined, 'import', file, '--encoding', 'windows-1252')).code).toBe(0)
+  expect((await run(undefined, 'list')).stdout).toContain('Ramón Díaz')
+})
+
 it('imports a workbook of 150 guests after a dry run, and only once', async () => {
   const people = await inNewSale()
   const rows = Array.from({ length: 150 }, (_, at) =>

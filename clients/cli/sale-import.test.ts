@@ -43,6 +43,19 @@ const readViews = async (id: string) =>
 const readTerms = async (id: string) =>
   (await house.ask(`/sales/${id}/catalogue`, { token: house.operatorToken })).body['lots']
 
+it('CLI14: a script must name the character set of a catalogue that is not in Unicode', async () => {
+  const id = await create()
+  const file = save('windows.csv', Buffer.from('lot,title,opening\n1,Jarrón y lámpara de araña,10', 'latin1'))
+  expect(await sale('import', id, file)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('add --encoding windows-1252'),
+  })
+  expect(await readViews(id)).toEqual([])
+
+  expect((await sale('import', id, file, '--encoding', 'windows-1252')).code).toBe(0)
+  expect(await readTerms(id)).toMatchObject([{ title: 'Jarrón y lámpara de araña' }])
+})
+
 it('CLI41 says what each column becomes, and follows the choices of the user', async () => {
   const id = await create()
   const file = save(

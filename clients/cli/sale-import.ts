@@ -33,7 +33,7 @@ import { explainFailure, listPhotos, type PhotoFile, PhotoUploader, readPhoto } 
 import { ProgressLine } from './progress-line.ts'
 import { type FixOptions, readFixes, skipInvalid } from './row-fixes.ts'
 import { isDenied, print, readSale } from './sale-shared.ts'
-import { explainTableErrors } from './table-file.ts'
+import { confirmEncoding, explainTableErrors } from './table-file.ts'
 import { Target, type TargetOptions } from './target.ts'
 import { readBytes } from './text-file.ts'
 import { askYesOrNo, settleTitles, settleUnknownColumns } from './unknown-columns.ts'
@@ -198,6 +198,7 @@ export async function importCatalogue(
   const { charges, currency, sections } = sale
   const defaults = readDefaults(sale, options, io)
   const catalogue = await openFile(file, currency, options)
+  await confirmEncoding(io, file, catalogue, options)
   const photos = options.pictures === undefined ? [] : listPhotos(options.pictures)
   const { existing, staff } = await readExisting(target, sale, isDryRun)
   const known = { currency, existing, sections, charges }

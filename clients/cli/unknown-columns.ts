@@ -8,7 +8,7 @@ import { clip, plain } from './text.ts'
 export async function askYesOrNo(io: Io, question: string): Promise<boolean> {
   if (io.prompt === undefined) return false
   const answer = await io.prompt(inert(`${question} [y/N] `))
-  if (io.signal.aborted) throw new CliFailure(exitCodes.refused, 'interrupted: no lot was added or changed')
+  if (io.signal.aborted) throw new CliFailure(exitCodes.refused, 'interrupted: nothing was added or changed')
   return /^y(es)?$/i.test(answer.trim())
 }
 

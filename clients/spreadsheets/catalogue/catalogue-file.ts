@@ -26,9 +26,9 @@ export async function readCatalogueFile(
   const start = String.fromCharCode(...bytes.subarray(0, 16_384).filter((byte) => byte > 0 && byte < 128))
   if (/^\s*(\[\s*([[\]{"\d]|null|$)|\{\s*")/.test(start) && bytes.length <= tableBytesMax) {
     const { readJsonCatalogue } = await import('./json-lots.ts')
-    const { accented, notices, text } = await decodeTable(bytes, options.encoding)
+    const { notices, text, ...decoding } = await decodeTable(bytes, options.encoding)
     const list = readJsonCatalogue(text, currency)
-    return { ...list, accented, notices: [...notices, ...list.notices] }
+    return { ...list, ...decoding, notices: [...notices, ...list.notices] }
   }
   function isHeading(text: string): boolean {
     const match = matchHeading(text, currency)

@@ -10,6 +10,7 @@ import { type Notice, quote, TableError } from './table.ts'
 export interface DecodedText {
   readonly text: string
   readonly accented: readonly string[]
+  readonly guessedEncoding?: string
   readonly notices: readonly Notice[]
 }
 
@@ -89,7 +90,8 @@ function checkText(text: string, encoding: string): void {
 
 /** `named` is a WHATWG label. Rejects with `TableError`. */
 export async function decodeTable(bytes: Uint8Array, named?: string): Promise<DecodedText> {
-  const label = getBOMEncoding(bytes) ?? named ?? (await detectEncoding(bytes))
+  const known = getBOMEncoding(bytes) ?? named
+  const label = known ?? (await detectEncoding(bytes))
   const encoding = normalizeEncoding(label)
   if (encoding === null || encoding === 'replacement')
     throw new TableError('encoding', `${quote(label)} is not an encoding, such as utf-8 or windows-1252`)
@@ -101,5 +103,6 @@ export async function decodeTable(bytes: Uint8Array, named?: string): Promise<De
   const accented = pickAccented(text)
   if (encoding.startsWith('utf-') || accented.length === 0) return { text, accented, notices: [] }
   const message = `the file was read as ${encoding}: ${accented.map(quote).join(', ')}. If that is wrong, ${saveAsUtf8}`
-  return { text, accented, notices: [{ code: 'encoding_guessed', message }] }
+  const notices: Notice[] = [{ code: 'encoding_guessed', message }]
+  return { text, accented, notices, ...(known === undefined && { guessedEncoding: encoding }) }
 }

@@ -224,6 +224,14 @@ it.each([
   await expect(read(file)).rejects.toThrow(message)
 })
 
+it('refuses too many rows before it decodes the rest, and counts a cell of many lines once', async () => {
+  const rows = '1,Jarrón\n'.repeat(300_000)
+  await expect(read(`Lot,Title\n${rows}\0`)).rejects.toMatchObject({ code: 'too_large' })
+
+  const long = `1,"${'Jarrón\n'.repeat(300)}"\n`.repeat(1_000)
+  expect((await read(`Lot,Title\n${long}`)).rows).toHaveLength(1_000)
+})
+
 it('refuses too many rows, far columns, and a workbook that expands without saying so', async () => {
   const chunks: Uint8Array[] = []
   const zip = new Zip((_, chunk) => chunks.push(chunk))

@@ -35,6 +35,8 @@ export interface TableOptions extends FileOptions {
   readonly csvBytesMax?: number
 }
 
+const firstPartBytes = 1024 * 1024
+
 const signatures: readonly (readonly [start: string, message: string])[] = [
   [
     '\xD0\xCF\x11\xE0',
@@ -51,7 +53,7 @@ const signatures: readonly (readonly [start: string, message: string])[] = [
 /** Rejects with `TableError`. */
 export async function readTable(bytes: Uint8Array, options: TableOptions): Promise<Table> {
   const { isHeading, rowsMax } = options
-  const { accented, sheets, notices } = await readSheets(bytes, options)
+  const { sheets, notices, ...decoding } = await readSheets(bytes, options)
   const filled = sheets.flatMap((sheet) => {
     const header = findHeader(sheet.rows, isHeading)
     return header === undefined ? [] : [{ sheet, header }]
@@ -72,7 +74,7 @@ export async function readTable(bytes: Uint8Array, options: TableOptions): Promi
   })
   return {
     ...table,
-    ...(accented && { accented }),
+    ...decoding,
     otherSheets,
     notices: [...notices, ...skipped, ...table.notices],
   }
@@ -89,7 +91,7 @@ async function readChosenSheet(bytes: Uint8Array, options: TableOptions, sheet: 
 async function readSheets(
   bytes: Uint8Array,
   { csvBytesMax, encoding, isHeading, rowsMax, sheet }: TableOptions,
-): Promise<{ sheets: readonly Sheet[]; notices: readonly Notice[]; accented?: readonly string[] }> {
+): Promise<Pick<Table, 'accented' | 'guessedEncoding' | 'notices'> & { sheets: readonly Sheet[] }> {
   const start = String.fromCharCode(...bytes.subarray(0, 8))
   const isWorkbook = start.startsWith('PK\x03\x04')
   const raised = isWorkbook ? undefined : csvBytesMax
@@ -106,12 +108,30 @@ async function readSheets(
   }
   for (const [signature, message] of signatures)
     if (start.startsWith(signature)) throw new TableError('unsupported_format', message)
-  const { accented, notices, text } = await decodeTable(bytes, encoding)
+  if (Number.isFinite(rowsMax)) await checkFirstRows(bytes, { encoding, isHeading, rowsMax })
+  const { text, ...decoding } = await decodeTable(bytes, encoding)
   if (/^\s*<(\?xml|!doctype|html|table|meta)\b/i.test(text.slice(0, 1024)))
     throw new TableError(
       'unsupported_format',
       'this is a web page or an XML file: open it in your spreadsheet program and save it as .xlsx or CSV',
     )
   if (sheet !== undefined) throw new TableError('sheet_not_found', 'this is a CSV file, which has no sheets')
-  return { sheets: [readCsvSheet(text, isHeading, limit)], notices, accented }
+  return { sheets: [readCsvSheet(text, isHeading, limit)], ...decoding }
+}
+
+/** Decoding takes seconds for a large file, so growing parts of its start are first checked against the limits on size. */
+async function checkFirstRows(
+  bytes: Uint8Array,
+  { encoding, isHeading, rowsMax }: TableOptions,
+): Promise<void> {
+  for (let length = firstPartBytes; length < bytes.length / 2; length *= 4) {
+    const end = bytes.subarray(0, length).findLastIndex((byte) => byte === 0x0a || byte === 0x0d)
+    try {
+      const { text } = await decodeTable(bytes.subarray(0, Math.max(0, end)), encoding)
+      readCsvSheet(text, isHeading, new SizeLimit(rowsMax))
+    } catch (error) {
+      // Any other error may come from the cut, so only the whole file can confirm it.
+      if (!(error instanceof TableError) || error.code === 'too_large') throw error
+    }
+  }
 }

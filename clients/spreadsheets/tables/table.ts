@@ -73,6 +73,8 @@ export interface Table {
   readonly fieldCount?: number
   /** Text files only: some fields with characters outside ASCII, which show whether the character set is right. */
   readonly accented?: readonly string[]
+  /** The character set that was detected, if it is not Unicode and the file has `accented` fields. It may be wrong. */
+  readonly guessedEncoding?: string
   /** Every column that has a heading or a value. Two columns can have the same heading. */
   readonly columns: readonly Column[]
   /** The rows below the header that have a value. */
