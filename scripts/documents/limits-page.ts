@@ -7,6 +7,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { partition } from 'es-toolkit'
+import { tableBytesMax } from '../../clients/spreadsheets/tables/table.ts'
 import * as contract from '../../protocol/limits.ts'
 import { allowances, slotsQuick, slotsSlow } from '../../services/notifier/destination-limits.ts'
 import { limits } from '../../state-cluster/machine/index.ts'
@@ -230,9 +231,8 @@ ${formatLimits([...salesSources.flatMap((path) => findLimits(readSource(path))),
 
 | file | limit |
 |---|---|
-| a catalogue, or a recorded sale for \`rehearse\` | 256 MiB, and 1,048,576 characters in a CSV record. A catalogue is not read beyond 100,000 lots |
-| a recorded sale in a workbook | as for a guest list, but any number of rows |
-| a guest list | 64 MiB, also when a workbook is unpacked; 10,000 rows, 1,000 columns and 2,000,000 cells |
+| a catalogue, a guest list or a platform's results | ${tableBytesMax / 2 ** 20} MiB, also when a workbook is unpacked; 10,000 lots, guests or results; 1,000 columns, 2,000,000 cells, and 1,048,576 characters in a CSV record |
+| a recorded sale for \`rehearse\` | as for a catalogue, but any number of rows. As CSV, it may have 256 MiB and any number of cells |
 | a bundle for \`verify\` | 16,777,216 characters in a line; 256 MiB in all if it comes through a pipe |
 | cases for \`exchange replay\` | 32 MiB |
 | settings, keys, certificates, increments, a batch of orders, a saved checkpoint | 4 MiB |
