@@ -59,6 +59,8 @@ export const saleDescriptionLengthMax = 4_000
 export const conditionsLengthMax = 32_000
 /** Private fields per lot. */
 export const privateFieldsMax = 64
+/** Lots that one change of a consignor's code or name asks about. Any further lots follow the consignor. */
+export const askedLotsMax = 2_000
 /** Length of a private field's heading. */
 export const privateHeadingLengthMax = 200
 /** Total length of the headings and texts of a lot's private fields. */

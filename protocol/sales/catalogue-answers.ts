@@ -49,7 +49,7 @@ export const staffTermsBody = z.strictObject({
   keptConsignorId: subjectId
     .exactOptional()
     .describe(
-      "The lot's consignor, if its field `consignor` has an earlier code or name that no longer finds them",
+      "The lot's consignor, if its field `consignor` does not find them, as when two consignors have one name",
     ),
   version: count,
   status: auctionStatus.describe('For a draft, the status that the lot would have if it were published now'),

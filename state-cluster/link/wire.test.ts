@@ -7,6 +7,7 @@ import type { AuctionId, RequestId, SaleId, SubjectId } from '../../protocol/ids
 import type { FeedBatch } from '../cluster.ts'
 import type { AuctionPage, AuctionView, BuyerView, OutboxEntry, Standing } from '../machine/index.ts'
 import { type Reply, readOfCode, reads, rejectionCodes } from '../machine/index.ts'
+import { consignor } from '../machine/testing/consignors.ts'
 import { group } from '../peers/testing/fixtures.ts'
 import { batchBytes, createAuction, enlistServer, placeBid, registerBuyer } from './testing/fake-cluster.ts'
 import {
@@ -327,6 +328,7 @@ describe('the link on the wire', () => {
       isInOtherSales: { personId: 'bob' as SubjectId, sellerId: 'sam' as SubjectId },
       desk: { auctionId: 'spring:12A' as AuctionId },
       liveLotBidders: { saleId: 'spring' as SaleId, after: '12A' },
+      resultWeight: { saleId: 'spring' as SaleId, auctionId: 'spring:12A' as AuctionId, price: 100 },
       resultRefusal: { saleId: 'spring' as SaleId, auctionId: 'spring:12A' as AuctionId, price: 100 },
       writtenBids: { saleId: 'spring' as SaleId, after: '12A', limit: 100 },
       lotPaddles: { auctionId: 'spring:12A' as AuctionId, after: 7, limit: 10 },
@@ -366,6 +368,7 @@ describe('the link on the wire', () => {
       concernedBidders: { id: 'a1' as AuctionId, isSale: false, after: 0, limit: 9 },
       outcome: { auctionId: 'a1' as AuctionId, bidderId: 'bob' as SubjectId },
       consignorAccounts: { bookId: 'spring', consignorId: 'cleo' as SubjectId, after: 0 },
+      consignorChange: { groupId: group(1), changed: consignor('cleo'), after: 100 },
       consignorPage: { groupId: group(1), after: 'cleo' as SubjectId, limit: 9 },
       consignors: { ids: ['cleo' as SubjectId] },
       statementEvents: { bookId: 'spring', consignorId: 'cleo' as SubjectId, after: 7 },

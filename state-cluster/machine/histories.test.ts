@@ -44,7 +44,7 @@ import { playGiving } from './testing/giving.ts'
 import { recordHeldWins } from './testing/held-wins.ts'
 import { playDeliveredNotices, playInterests, playRecordedMessages } from './testing/interests.ts'
 import { playDepositRefunds, playInvoices, playMoneyCorrections } from './testing/invoices.ts'
-import { playKeptResults } from './testing/kept-results.ts'
+import { playConsignorTexts, playKeptResults } from './testing/kept-results.ts'
 import { recordLinks } from './testing/links.ts'
 import { recordLiveSale } from './testing/live-stream.ts'
 import { playLotTotals } from './testing/lot-totals.ts'
@@ -836,6 +836,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-multipliers': recordMultipliers,
   'v1-held-lots': playHolds,
   'v1-kept-results': playKeptResults,
+  'v1-consignor-texts': playConsignorTexts,
   'v1-lasting-holds': playLastingHolds,
   'v1-simulation-undo': playSimulationUndo,
   'v1-handovers': () => withFeatures(42, playHandovers),

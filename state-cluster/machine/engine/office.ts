@@ -71,7 +71,8 @@ export interface Office {
 
   // The office's own work.
 
-  followNewFeatures(context: ApplyContext): void
+  /** `previous` has the numbers of the features that were already on. */
+  followNewFeatures(context: ApplyContext, previous: readonly number[]): void
   /** Whether the office needs further entries to finish its work, so that heartbeats should come without delay. */
   isCatchingUp(state: DomainState): boolean
 }

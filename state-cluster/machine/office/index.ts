@@ -1,6 +1,7 @@
 /** The office's domains and reads, and its side of the engine's `Office` interface. Rows load in the order of the domains. */
 
 import type { Domain } from '../core/domain.ts'
+import { featureNumbers } from '../core/feature-numbers.ts'
 import type { Office } from '../engine/office.ts'
 import { access } from './access/index.ts'
 import { accessReads } from './access/reads.ts'
@@ -10,6 +11,7 @@ import { cardReads } from './billing/cards/reads.ts'
 import { approveIfReady } from './billing/cards/saved-cards.ts'
 import { consignors } from './billing/consignors/index.ts'
 import { followConsignorEdit } from './billing/consignors/link.ts'
+import { isRepairingTexts, startTextRepair } from './billing/consignors/lot-texts.ts'
 import { findLotConsignor, isBarredConsignor } from './billing/consignors/own-lots.ts'
 import { consignorReads } from './billing/consignors/reads.ts'
 import { indexing, needsIndexing } from './billing/customers/follow.ts'
@@ -56,7 +58,7 @@ import { copies } from './copies/index.ts'
 import { copyReads } from './copies/reads.ts'
 import { desk } from './desk/index.ts'
 import { liveReads } from './desk/reads.ts'
-import { resultRefusal } from './desk/result-refusal.ts'
+import { resultRefusal, resultWeight } from './desk/result-refusal.ts'
 import { evenings } from './evening/index.ts'
 import { exportPage } from './exports/scan.ts'
 import { identity } from './identity/index.ts'
@@ -103,6 +105,7 @@ export const officeReads = {
   exportPage,
   ...liveReads,
   resultRefusal,
+  resultWeight,
   ...accessReads,
   ...consignorReads,
   ...billingReads,
@@ -164,13 +167,16 @@ export const office: Office = {
   followSaleRemoval: keepBookOf,
 
   // With few earlier sales, the books are ready as soon as they are switched on.
-  followNewFeatures(context) {
+  followNewFeatures(context, previous) {
+    const { state } = context
     deriveSome(context)
-    followEarlierErasures(context.state)
+    followEarlierErasures(state)
+    if (state.group.has('counted_book') && !previous.includes(featureNumbers.counted_book))
+      startTextRepair(state)
   },
   isCatchingUp(state) {
     const { books, group, incidents } = state
-    if (isIndexingOffers(state)) return true
+    if (isIndexingOffers(state) || isRepairingTexts(state)) return true
     return books.isReady
       ? needsIndexing(state) && group.has('customer_accounts') && !incidents.isParked(group, indexing)
       : group.has('invoices') && !incidents.isParked(group, deriving)

@@ -1,6 +1,6 @@
 /** A sale with consignors whose codes and terms change, for tests and for a recorded history. */
 
-import type { SubjectId } from '../../../protocol/ids.ts'
+import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import type { EntryTuple } from '../commands.ts'
 import type { Command, Reply } from '../core/domain.ts'
 import { featureNumbers } from '../core/feature-numbers.ts'
@@ -20,7 +20,8 @@ export class ConsignedRoom extends InvoiceRoom {
   setConsignor(id: string, change: Partial<Consignor> = {}): Reply {
     const known = this.state.consignors.get(id as SubjectId)
     const version = (known?.version ?? 0) + 1
-    return this.ask({ type: 'set_consignor', consignor: consignor(id, { ...known, ...change, version }) })
+    const { leftLotIds: _, ...kept }: Partial<Consignor> = known ?? {}
+    return this.ask({ type: 'set_consignor', consignor: consignor(id, { ...kept, ...change, version }) })
   }
 
   /** Adds an open lot, whose private field `consignor` has this text. */
@@ -66,8 +67,12 @@ export class ConsignedRoom extends InvoiceRoom {
   }
 
   switchOnKeptResults(): void {
+    this.switchOnFeature('kept_results')
+  }
+
+  switchOnFeature(name: keyof typeof featureNumbers): void {
     const { settings } = this.state.house
-    this.ask({ type: 'configure_house', settings, features: [featureNumbers.kept_results] })
+    this.ask({ type: 'configure_house', settings, features: [featureNumbers[name]] })
   }
 }
 
@@ -105,5 +110,29 @@ export function playKeptResults(): EntryTuple[] {
     consignorId: 'mary',
   } as unknown as Command)
   room.hammer('9')
+  return [...upgrade.entries, ...room.entries]
+}
+
+/** Texts that earlier releases left behind are repaired. Then two codes are swapped, and some lots do not follow. */
+export function playConsignorTexts(): EntryTuple[] {
+  const upgrade = new Sale()
+  const features = Array.from({ length: featureNumbers.site_backends }, (_, at) => at + 1)
+  upgrade.ask({ type: 'configure_house', settings: upgrade.state.house.settings, features })
+
+  const room = new ConsignedRoom()
+  room.setConsignor('mary', { code: 'MB' })
+  for (const number of ['1', '2', '3']) room.consign(number, 'MB')
+  room.hammer('1')
+  room.setConsignor('mary', { code: 'MBR' })
+  room.setConsignor('mark', { code: 'MB', terms: flatRate(20) })
+  room.consign('4', 'MB')
+
+  room.switchOnFeature('counted_book')
+  room.hammer('2')
+  room.setConsignor('mary', { code: 'M1', leftLotIds: [lot('2'), lot('3')] as AuctionId[] })
+  room.setConsignor('mark', { code: 'MBR' })
+  room.ask({ type: 'link_consignors', bookId: saleId })
+  room.hammer('3')
+  room.hammer('4')
   return [...upgrade.entries, ...room.entries]
 }

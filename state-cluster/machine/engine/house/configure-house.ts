@@ -82,9 +82,10 @@ export const configureHouseCommand = declareCommand('configure_house', 16, {
     changes.touchQuietly(house)
     changes.keys.add(features.every((one) => group.features.includes(one)) ? keys.house : keys.everything)
     const hadOwnSales = group.has('own_sales')
+    const previous = group.features
     group.features = [...new Set([...group.features, ...features])].sort((x, y) => x - y)
     if (!hadOwnSales && group.has('own_sales')) startEarlierTrust(context)
-    context.state.office.followNewFeatures(context)
+    context.state.office.followNewFeatures(context, previous)
     publishOperatorAct(context, { act: command.type, ...details }, by)
     return { ok: true, type: 'done' }
   },

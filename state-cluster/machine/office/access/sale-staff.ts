@@ -51,8 +51,9 @@ export const setSaleStaffCommand = declareCommand('set_sale_staff', 212, {
     if (jobs.length > 0) staff.push({ id: staffId, jobs })
     if (auctioneers.length + staff.length > limits.auctioneersMax) return refuse('limit_exceeded')
 
-    bindLotsOfSale(context, sale, sale.terms)
+    const previous = sale.terms
     sale.terms = { ...terms, auctioneers, ...(staff.length > 0 && { staff }) }
+    bindLotsOfSale(context, sale, previous)
     changes.touch(sale)
     const role = operator ? 'operator' : 'seller'
     publishAct(context, { act, object: saleId, actor, role, request, person: staffId, fields: jobs })

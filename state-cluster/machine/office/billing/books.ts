@@ -5,7 +5,7 @@
  *
  * Source: docs/internals/spec.md PURCHASE5, PURCHASE6.
  */
-import { count, flag, type Plain, record } from '../../../../lib/wire/codec.ts'
+import { added, count, flag, type Plain, record, text } from '../../../../lib/wire/codec.ts'
 import { type AuctionId, type SaleId, type SubjectId, timelineOf } from '../../../../protocol/ids.ts'
 import { Stored } from '../../core/changes.ts'
 import type { ApplyContext, BookEvent, DomainState } from '../../core/domain.ts'
@@ -38,13 +38,20 @@ interface BookSummary {
 }
 
 /** key: books */
-const row = record('books', { idsMade: count, derivedTo: count, isDerived: flag })
+const row = record('books', {
+  idsMade: count,
+  derivedTo: count,
+  isDerived: flag,
+  textsRepairedTo: added(text()),
+})
 
 export class BooksRow extends Stored {
   idsMade = 0
   /** The position in the `sales` stream up to which the sales of earlier releases have become purchases. */
   derivedTo = 0
   isDerived = false
+  /** Present while the consignors' texts of earlier lots are repaired: the last lot that is done, or empty. */
+  textsRepairedTo?: string
 
   reportKeys(touched: TouchedKeys): void {
     touched.add(keys.everything)

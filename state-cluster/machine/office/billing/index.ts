@@ -8,6 +8,7 @@ import type { Domain } from '../../core/domain.ts'
 import { BillingBooks, booksKind } from './books.ts'
 import { watchPayers } from './cards/problems.ts'
 import { reportBooks } from './changes.ts'
+import { repairSomeTexts } from './consignors/lot-texts.ts'
 import { trimWriteOffs } from './consignors/statements.ts'
 import { indexOpenAccounts } from './customers/follow.ts'
 import { indexOffers } from './customers/offer-index.ts'
@@ -49,6 +50,7 @@ export const billing: Domain = {
   beginEntry(context) {
     context.state.books.beginEntry()
     deriveSome(context)
+    repairSomeTexts(context)
   },
   // Nothing may be written to a book after this, so sub-domains must not write in their own `endEntry`.
   endEntry(context) {

@@ -28,6 +28,7 @@ import { placeFault } from '../../engine/auctions/sales/schedule.ts'
 import { publishStaffAct } from '../../engine/house/acts.ts'
 import type { Book } from '../billing/book.ts'
 import { withAnyBook, withBook } from '../billing/book-commands.ts'
+import { alignText } from '../billing/consignors/lot-texts.ts'
 import { bookIdOfAuction } from '../billing/ids.ts'
 import { invoicesOf } from '../billing/invoices/invoice.ts'
 import {
@@ -133,6 +134,7 @@ function addLot(
   if (!reply.ok) return { refusal: reply.code }
 
   context.state.privates.bindConsignor(lotId, command.consignorId)
+  alignText(context.state, lotId)
   return { lotId }
 }
 

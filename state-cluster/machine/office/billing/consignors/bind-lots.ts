@@ -4,19 +4,19 @@
  * A lot's text means the same consignor until the register or the sale's staff changes. So a lot is bound just before either
  * does. That also covers the lots from before the feature `kept_results`, and an upgrade has no rows to rewrite.
  *
- * Invariant: once a lot's text has named one consignor, only an edit of that text gives the lot another. The exception is a
- * consignor of the house, who gives way to one whom the lot's seller enters in their own register.
+ * Invariant: once a lot's text has named one consignor, only staff give the lot another: they edit that text, or say that the
+ * lot does not follow a change. The exception is a consignor of the house, who gives way to one whom the lot's seller enters
+ * in their own register.
  * Source: docs/internals/spec.md CONSIGN9.
  */
 
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import type { ApplyContext, DomainState } from '../../../core/domain.ts'
 import type { Sale, Staffing } from '../../../engine/auctions/sales/sales.ts'
-import { type Book, isLive } from '../book.ts'
 import { bookIdOfAuction } from '../ids.ts'
 import { matchLot } from './commission.ts'
+import { alignText, findPaidConsignorId } from './lot-texts.ts'
 import { matchConsignors, pickOnlyMatch } from './own-lots.ts'
-import { findMarketplaceSeller } from './platform-fee.ts'
 import type { Consignor } from './register.ts'
 
 const hasWork = ({ consignors, group }: DomainState): boolean =>
@@ -38,38 +38,30 @@ export function bindLot(state: DomainState, auctionId: AuctionId, ownerId?: Subj
   state.privates.bindConsignor(auctionId, named.id)
 }
 
-/** The consignor whom the lot's sale pays. Before `kept_results`, their code could change afterwards, and leave the lot naming nobody. */
-function findPaidConsignorId(state: DomainState, book: Book, auctionId: AuctionId): SubjectId | undefined {
-  if (findMarketplaceSeller(state, book, auctionId) !== undefined) return undefined
-  return book.purchasesOfLot(auctionId).find(isLive)?.consignorId
-}
-
 const listNamesAndCode = ({ code, names }: Consignor): readonly string[] =>
   code === undefined ? names : [...names, code]
 
-/** Call this before the register takes `changed`. It binds the lots that use one of its old or new names or codes. */
-export function bindLotsNaming(context: ApplyContext, changed: Consignor): void {
-  const { state } = context
+/** The lots whose text is one of a consignor's old or new names or codes. There are none if `changed` keeps them all. */
+export function listLotsNaming(state: DomainState, changed: Consignor): AuctionId[] {
   const known = state.consignors.get(changed.id)
   const isSame = JSON.stringify([known?.names, known?.code]) === JSON.stringify([changed.names, changed.code])
-  if (isSame || !hasWork(state)) return
+  if (isSame || !hasWork(state)) return []
 
-  for (const text of new Set([...(known ? listNamesAndCode(known) : []), ...listNamesAndCode(changed)])) {
-    const lotIds = state.privates.listUnbound(text)
-    context.searched(lotIds.length)
-    for (const lotId of lotIds) bindLot(state, lotId, changed.ownerId)
-  }
+  const texts = [...(known ? listNamesAndCode(known) : []), ...listNamesAndCode(changed)]
+  return [...new Set(texts.flatMap((text) => state.privates.listNaming(text)))]
 }
 
-/** Call this when a sale's staff changes, because their own consignors are found first. `before` is the previous staff. */
+/** Call this after a sale's staff has changed, because their own consignors are found first. `before` is the previous staff. */
 export function bindLotsOfSale(context: ApplyContext, sale: Sale, before: Staffing): void {
   const { state } = context
   if (!hasWork(state)) return
 
   context.searched(sale.lots.size)
-  for (const lotId of sale.lotsAfter(undefined, sale.lots.size))
+  for (const lotId of sale.lotsAfter(undefined, sale.lots.size)) {
     state.privates.bindConsignor(
       lotId,
       pickOnlyMatch(matchConsignors(state, lotId, sale.sellerId, before))?.id,
     )
+    alignText(state, lotId)
+  }
 }

@@ -1,7 +1,7 @@
 /**
  * The domain of consignors: their register, and their commission, expenses, payouts and settlement in each book.
  *
- * Source: docs/internals/spec.md CONSIGN1 to CONSIGN10.
+ * Source: docs/internals/spec.md CONSIGN1 to CONSIGN12.
  */
 
 import type { ByType } from '../../../core/command.ts'

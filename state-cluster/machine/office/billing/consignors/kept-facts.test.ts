@@ -118,7 +118,7 @@ describe('a lot keeps its consignor', () => {
     room.consign('1', 'MB')
     passCodeOn(room)
     room.editPrivate('1', [
-      ['consignor', 'MB'],
+      ['consignor', 'MBR'],
       ['location', 'Shelf 4'],
     ])
     expect(room.hammer('1').consignorId).toBe('mary')

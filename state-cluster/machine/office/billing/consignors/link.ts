@@ -88,10 +88,14 @@ export function followConsignorEdit(
   auctionId: AuctionId,
   before: PrivateFields,
 ): void {
+  if (readConsignorText(before) !== readConsignorText(context.state.privates.get(auctionId)))
+    movePurchases(context, auctionId)
+}
+
+/** Gives a lot's live purchases to the consignor whom it names now, or to nobody. */
+export function movePurchases(context: ApplyContext, auctionId: AuctionId): void {
   const { state } = context
-  if (!state.books.isReady || readConsignorText(before) === readConsignorText(state.privates.get(auctionId)))
-    return
-  const book = state.books.get(bookIdOfAuction(auctionId))
+  const book = state.books.isReady ? state.books.get(bookIdOfAuction(auctionId)) : undefined
   if (book === undefined) return
   const consignor = findConsignor(state, book, auctionId)
   for (const purchase of book.purchasesOfLot(auctionId).filter(isConsignable)) {

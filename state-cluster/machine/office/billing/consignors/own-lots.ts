@@ -12,6 +12,13 @@ import { saleOfLotId } from '../../../engine/auctions/sales/schedule.ts'
 import type { Office } from '../../../engine/office.ts'
 import type { Consignor } from './register.ts'
 
+/** The people whose own consignors a sale's lots can name. */
+export const listRegisterOwners = (sellerId: SubjectId, staffing: Staffing): SubjectId[] => [
+  sellerId,
+  ...staffing.auctioneers,
+  ...listManagers(staffing),
+]
+
 function matchText(
   { consignors, privates }: DomainState,
   auctionId: AuctionId,
@@ -20,7 +27,7 @@ function matchText(
 ): readonly Consignor[] {
   const text = readConsignorText(privates.get(auctionId))
   if (text === undefined) return []
-  return consignors.match(text, [sellerId, ...staffing.auctioneers, ...listManagers(staffing)])
+  return consignors.match(text, listRegisterOwners(sellerId, staffing))
 }
 
 /** The consignor to whom the lot is bound, or else everybody whom its text could mean. */

@@ -31,7 +31,7 @@ import { chargedTax } from '../../../engine/auctions/sales/charge-classes.ts'
 import { readConsignorText } from '../../../engine/auctions/sales/drafts/private-fields.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { findPaymentState, hasTestPayment } from '../cards/cover.ts'
-import { bookId, ofBook, recordId } from '../ids.ts'
+import { bookId, bookIdOfAuction, ofBook, recordId } from '../ids.ts'
 import { received } from '../invoices/events.ts'
 import { formatNumber } from '../invoices/series.ts'
 import { paymentState } from '../invoices/view.ts'
@@ -49,9 +49,10 @@ import {
   settlementShape,
   takeSnapshot,
 } from './accounts.ts'
+import { listLotsNaming } from './bind-lots.ts'
 import { findConsignor, matchLot } from './commission.ts'
 import { computeCommissionUnder, findLateConsignor, isConsignable, needsRepricing } from './link.ts'
-import { commissionTerms, consignorRecord } from './register.ts'
+import { commissionTerms, consignorRecord, isCurrentText } from './register.ts'
 import { findRevision, revisionView } from './revisions.ts'
 import { enteredBySeller } from './sellers-entries.ts'
 
@@ -89,6 +90,47 @@ const consignors = readOfGroup({
   scope: () => 'first',
   dependsOn: () => [keys.consignors],
   run: ({ state }, { ids }) => ids.flatMap((one) => state.consignors.get(one) ?? []),
+})
+
+const lotInQuestion = message('lot that uses a code or a name', {
+  auctionId: id<AuctionId>(),
+  text: text(),
+  isSold: flag,
+})
+
+/**
+ * Previews a change of a consignor in one group: a page of their lots whose text is a code or a name that `changed` gives up,
+ * and the field for which `set_consignor` would refuse it.
+ */
+const consignorChange = readOfGroup({
+  code: 295,
+  args: record('change of a consignor', {
+    groupId: count as Codec<GroupId>,
+    changed: consignorRecord,
+    after: count,
+  }),
+  answer: message('change of a consignor', {
+    lots: list(lotInQuestion),
+    clash: optional(word({ code: 1, name: 2 })),
+    next: optional(count),
+  }),
+  scope: ({ groupId }) => ({ groupId }),
+  dependsOn: () => [keys.everything],
+  run({ state }, { after, changed }) {
+    const known = state.consignors.get(changed.id)
+    const lotIds = listLotsNaming(state, changed)
+    const next = after + itemsPerRead / 5
+
+    const lots = lotIds.slice(after, next).flatMap((auctionId) => {
+      const text = readConsignorText(state.privates.get(auctionId)) ?? ''
+      if (known === undefined || !isCurrentText(known, text) || isCurrentText(changed, text)) return []
+      const book = state.books.get(bookIdOfAuction(auctionId))
+      if (book === undefined || findConsignor(state, book, auctionId)?.id !== known.id) return []
+      return [{ auctionId, text, isSold: book.purchasesOfLot(auctionId).some(isLive) }]
+    })
+    const clash = state.consignors.findClash(changed)
+    return { lots, ...(clash && { clash }), ...(next < lotIds.length && { next }) }
+  },
 })
 
 const accountCodec = message('account of a consignor', {
@@ -357,6 +399,7 @@ const statementEvents = readOfGroup({
 
 export const consignorReads = {
   consignorAccounts,
+  consignorChange,
   consignorPage,
   consignors,
   enteredBySeller,

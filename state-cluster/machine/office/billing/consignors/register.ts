@@ -19,7 +19,8 @@ import {
   text,
   type ValueOf,
 } from '../../../../../lib/wire/codec.ts'
-import type { SubjectId } from '../../../../../protocol/ids.ts'
+import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
+import { askedLotsMax } from '../../../../../protocol/limits.ts'
 import { platformId } from '../../../../../protocol/office/billing/marketplace-terms.ts'
 import { applyBands, basisPointsMax, premiumBandsMax } from '../../../../../protocol/sales/charges.ts'
 import { type Changes, Stored } from '../../../core/changes.ts'
@@ -57,6 +58,11 @@ export const consignorRecord = record('consignor', {
   mergedInto: added(id<SubjectId>()),
   /** The platform fee applies to this seller. In the entry `platformId`: there is a fee. */
   inMarketplace: added(mark),
+  /**
+   * The lots that did not follow the latest change of code or name. They are in the entry, so that a group whose copy is
+   * completed later lets the same lots go.
+   */
+  leftLotIds: added(list(id<AuctionId>(), askedLotsMax)),
 })
 export type Consignor = ValueOf<typeof consignorRecord>
 
@@ -71,6 +77,13 @@ export function isSameTerms(one: CommissionTerms | undefined, other: CommissionT
 }
 
 const codeKey = (code: string): string => foldWords(code).join(' ')
+
+const isCodeOf = ({ code }: Consignor, text: string): boolean =>
+  code !== undefined && codeKey(code) === codeKey(text)
+
+/** Whether the text is the consignor's code or current name. */
+export const isCurrentText = (consignor: Consignor, text: string): boolean =>
+  isCodeOf(consignor, text) || consignor.names.slice(0, 1).some((name) => nameKey(name) === nameKey(text))
 
 const listKeys = ({ code, names }: Consignor): string[] => [
   ...(code === undefined ? [] : [`code ${codeKey(code)}`]),

@@ -27,8 +27,11 @@ const privateRow = record('private fields', {
 })
 
 /** The heading is matched in any case, because the API takes headings as they are given. */
+const namesConsignor = ([heading, text]: PrivateFields[number]): boolean =>
+  /^consignor$/i.test(heading) && text.trim() !== ''
+
 export function readConsignorText(fields: PrivateFields): string | undefined {
-  return fields.find(([heading, text]) => /^consignor$/i.test(heading) && text.trim() !== '')?.[1].trim()
+  return fields.find(namesConsignor)?.[1].trim()
 }
 
 class PrivateRow extends Stored {
@@ -45,9 +48,9 @@ class PrivateRow extends Stored {
     return this.value.endedPosition ?? 0
   }
 
-  /** Present if the lot names a consignor, and is not bound to one yet. */
-  get unboundKey(): string | undefined {
-    const text = this.value.consignorId === undefined ? readConsignorText(this.value.fields) : undefined
+  /** Present if the lot names a consignor. */
+  get consignorKey(): string | undefined {
+    const text = readConsignorText(this.value.fields)
     return text && nameKey(text)
   }
 
@@ -86,8 +89,9 @@ export class PrivateRows {
   private readonly byId = new Map<AuctionId, PrivateRow>()
   /** The rows of archived auctions, in the order in which their history is removed. */
   private readonly archived = new OrderedSet<PrivateRow>(endsBefore)
-  /** The ids of the rows that have an `unboundKey`, by that key. */
-  private readonly unbound = new Map<string, Set<AuctionId>>()
+  /** The ids of the rows that have a `consignorKey`, in order and by that key. */
+  private readonly consigned = new OrderedSet<AuctionId>()
+  private readonly byConsignorKey = new Map<string, Set<AuctionId>>()
   private readonly dropped: DroppedRows
   private readonly changes: Changes
   /** The size of all rows, in characters. */
@@ -126,9 +130,31 @@ export class PrivateRows {
     if (readConsignorText(value.fields) !== undefined) this.replace(id, { ...value, consignorId })
   }
 
-  /** The lots that are bound to nobody, and whose consignor's field has the words of this name or code, in order. */
-  listUnbound(nameOrCode: string): AuctionId[] {
-    return [...(this.unbound.get(nameKey(nameOrCode)) ?? [])].sort()
+  /** Lets the lot's text decide again whose lot it is. */
+  unbindConsignor(id: AuctionId): void {
+    const value = this.byId.get(id)?.value
+    if (value?.consignorId === undefined) return
+    const { consignorId: _, ...unbound } = value
+    this.replace(id, unbound)
+  }
+
+  /** Gives a lot that names a consignor another text, and binds it to the consignor whom that text stands for. */
+  rewriteConsignor(id: AuctionId, text: string, consignorId: SubjectId): void {
+    const value = this.byId.get(id)?.value
+    const named = value?.fields.find(namesConsignor)
+    if (value === undefined || named === undefined) return
+    const fields = value.fields.map((field) => (field === named ? ([field[0], text] as const) : field))
+    this.replace(id, { ...value, fields, consignorId })
+  }
+
+  /** The lots whose consignor's field has the words of this name or code, in order. */
+  listNaming(nameOrCode: string): AuctionId[] {
+    return [...(this.byConsignorKey.get(nameKey(nameOrCode)) ?? [])].sort()
+  }
+
+  /** The next lot that has a consignor's field, in order of ids. */
+  findConsignedAfter(id: AuctionId | undefined): AuctionId | undefined {
+    return this.consigned.firstAfter(id)
   }
 
   /** Deletes up to `limit` rows whose auctions ended at or before this position. */
@@ -160,11 +186,12 @@ export class PrivateRows {
   }
 
   private drop(row: PrivateRow): void {
-    const { unboundKey } = row
-    if (unboundKey !== undefined) {
-      const namesakes = this.unbound.get(unboundKey)
+    const { consignorKey } = row
+    if (consignorKey !== undefined) {
+      const namesakes = this.byConsignorKey.get(consignorKey)
       namesakes?.delete(row.id)
-      if (namesakes?.size === 0) this.unbound.delete(unboundKey)
+      if (namesakes?.size === 0) this.byConsignorKey.delete(consignorKey)
+      this.consigned.delete(row.id)
     }
 
     this.byId.delete(row.id)
@@ -174,8 +201,11 @@ export class PrivateRows {
   }
 
   private index(row: PrivateRow): void {
-    const { unboundKey } = row
-    if (unboundKey !== undefined) this.unbound.getOrInsertComputed(unboundKey, () => new Set()).add(row.id)
+    const { consignorKey } = row
+    if (consignorKey !== undefined) {
+      this.byConsignorKey.getOrInsertComputed(consignorKey, () => new Set()).add(row.id)
+      this.consigned.add(row.id)
+    }
 
     this.byId.set(row.id, row)
     if (row.endedPosition > 0) this.archived.add(row)
