@@ -3,6 +3,7 @@ import { type Command, Option } from 'commander'
 import { isId } from '../../protocol/ids.ts'
 import {
   type Commission,
+  type ConsignedLotBody,
   type ConsignorBody,
   type PayoutMethod,
   payoutMethods,
@@ -13,9 +14,9 @@ import { buildPath } from '../core/api/call.ts'
 import { apiOf } from '../core/api/index.ts'
 import { type HouseHttp, ProblemError } from '../core/index.ts'
 import { formatAmount } from './amounts.ts'
-import { usageFailure } from './failure.ts'
+import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { houseCurrencyHelp, readCurrency } from './house-currency.ts'
-import { type Io, inert, printJson, printLine } from './io.ts'
+import { type Io, inert, note, printJson, printLine } from './io.ts'
 import { print } from './sale-shared.ts'
 import { readPremium } from './sale-terms.ts'
 import { table } from './table.ts'
@@ -33,6 +34,7 @@ interface Options extends TargetOptions {
   readonly minimum?: string
   readonly currency?: string
   readonly reprice?: string
+  readonly lotsFollow?: string
   readonly method?: PayoutMethod
   readonly reference?: string
   readonly repayment?: true
@@ -86,7 +88,11 @@ export function registerConsignorVerbs(program: Command, io: Io): void {
     define('edit <consignor>', 'change details or terms', 'edit AL --commission 10% --reprice SALE', edit)
       .option('--name <name>', 'full name')
       .option('--commission <terms>', commissionHelp)
-      .option('--reprice <sale>', 'also apply the terms to the lots already sold in this sale'),
+      .option('--reprice <sale>', 'also apply the terms to the lots already sold in this sale')
+      .option(
+        '--lots-follow <answer>',
+        "whether the lots that use the previous code or name are this consignor's, and get the new one: yes, no, or the ids of those that are, with commas. Default: ask",
+      ),
   )
   define('list', 'list consignors with their terms', 'list', list).option('--currency <code>', currencyHelp)
   define(
@@ -200,16 +206,57 @@ async function add({ http, io, options, target }: Session): Promise<void> {
   )
 }
 
+function readLotsFollow(answer: string): boolean | string[] {
+  if (/^(yes|no|y|n)$/i.test(answer)) return /^y/i.test(answer)
+  return answer.split(',').map((id) => id.trim())
+}
+
+/** Lists the lots, and returns the answer as a value of `--lots-follow`. Neither answer is a safe default. */
+async function askAboutLots(
+  io: Io,
+  { name }: ConsignorBody,
+  lots: readonly ConsignedLotBody[],
+): Promise<string> {
+  const listed = table(
+    ['ID', 'SALE', 'CONSIGNOR', 'SOLD'].map((title) => ({ title })),
+    lots.map(({ auctionId, isSold, saleTitle, text }) => [
+      auctionId,
+      ...[saleTitle, text].map((one) => clip(plain(one), 40)),
+      isSold ? 'yes' : 'no',
+    ]),
+  )
+  for (const line of listed.split('\n')) note(io, line)
+  note(
+    io,
+    'A lot that follows gets the new code or name. Any other keeps its text, and pays whomever that names.',
+  )
+
+  const answer = (await io.prompt?.(inert(`Do these lots belong to ${plain(name)}? [yes/no] `)))?.trim() ?? ''
+  if (typeof readLotsFollow(answer) === 'boolean' && !io.signal.aborted) return answer
+  throw new CliFailure(
+    exitCodes.usage,
+    'nothing was changed, because lots use the previous code or name: add --lots-follow yes, no, or the ids of those that follow',
+    { code: 'consignor_has_lots' },
+  )
+}
+
 async function edit({ http, io, options, target }: Session, text: string): Promise<void> {
   const currency = await readCurrency(target, options.currency)
   const before = await findConsignor(http, text)
-  const changed = await apiOf(http).changeConsignor({
-    id: before.id,
-    body: {
-      ...readDetails(options),
-      commission: readCommission(options, currency, before.commission),
-      ...(options.reprice !== undefined && { repriceSaleId: readSaleId(options.reprice) }),
-    },
+  const body = {
+    ...readDetails(options),
+    commission: readCommission(options, currency, before.commission),
+    ...(options.reprice !== undefined && { repriceSaleId: readSaleId(options.reprice) }),
+  }
+  const send = (answer: string | undefined): Promise<ConsignorBody> =>
+    apiOf(http).changeConsignor({
+      id: before.id,
+      body: answer === undefined ? body : { ...body, lotsFollow: readLotsFollow(answer) },
+    })
+
+  const changed = await send(options.lotsFollow).catch(async (error: unknown) => {
+    if (!(error instanceof ProblemError) || error.problem.lots === undefined) throw error
+    return send(await askAboutLots(io, before, error.problem.lots))
   })
   print(target, io, changed, (one) => formatConsignors([one], currency))
 }

@@ -5,6 +5,7 @@
  */
 import { z } from 'zod'
 import type { Amount } from '../money.ts'
+import { type ConsignedLotBody, consignedLotBody } from '../office/billing/consignors.ts'
 import { type DuplicateBody, duplicatesBody } from '../office/guests.ts'
 import { type RejectionCode, rejections } from '../rejection-codes.ts'
 import { instantMs, unitPrice } from '../values/fields.ts'
@@ -28,6 +29,7 @@ const edgeProblems = {
   not_found: { status: 404, title: 'There is nothing at this path' },
   method_not_allowed: { status: 405, title: 'This method is not allowed for this path' },
   likely_duplicate: { status: 409, title: 'This person may already be registered' },
+  consignor_has_lots: { status: 409, title: 'Lots use this code or name, so say whether they follow' },
   several_match: { status: 409, title: 'More than one person matches' },
   bidders_reconnecting: { status: 409, title: 'Online bidders are reconnecting after a server has failed' },
   cards_off: { status: 409, title: 'Card payments are not set up' },
@@ -96,6 +98,11 @@ export const problemBody = (codes: readonly ProblemCode[]) =>
       .exactOptional()
       .describe('For a refused payment, refund or payout: the current balance of the invoice or statement'),
     duplicates: duplicatesBody.exactOptional().describe('For `likely_duplicate`: the similar people'),
+    lots: z
+      .array(consignedLotBody)
+      .readonly()
+      .exactOptional()
+      .describe('For `consignor_has_lots`: the lots in question'),
     incident: z
       .string()
       .exactOptional()
@@ -112,6 +119,7 @@ export interface ProblemFacts {
   readonly closesAt?: number
   readonly balance?: number
   readonly duplicates?: readonly DuplicateBody[]
+  readonly lots?: readonly ConsignedLotBody[]
   readonly incident?: string
 }
 

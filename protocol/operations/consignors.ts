@@ -67,7 +67,7 @@ export const consignorOperations = {
     body: 'changeConsignor',
     status: 200,
     answer: consignorBody,
-    refusals: [...ofRegister, ...inSale],
+    refusals: [...ofRegister, ...inSale, 'consignor_has_lots'],
   },
   listStatements: {
     method: 'GET',

@@ -496,6 +496,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Register or sign in': 'Regístrate o inicia sesión',
   'Register to bid': 'Regístrate para pujar',
   'Registered with {0}': 'Registrado con {0}',
+  'Some lots use this code or name. Say whether they follow.':
+    'Algunos lotes usan este código o nombre. Indica si siguen a esta persona.',
   'This person may already be registered.': 'Puede que esta persona ya esté registrada.',
   'Registration is closed. Please contact the auction house for an account.':
     'El registro está cerrado. Contacta con la casa de subastas para obtener una cuenta.',

@@ -102,6 +102,7 @@ export const sentences: Readonly<Record<ProblemCode | FrameErrorCode, string>> =
   sale_not_over: t`Some lots in this sale have not closed yet.`,
   not_admitted: t`You need an approved paddle to bid in this sale. See the paddle section on this page.`,
   bidder_blocked: t`You are blocked from bidding. Please contact the auction house.`,
+  consignor_has_lots: t`Some lots use this code or name. Say whether they follow.`,
   consignor_exists: t`This name or code is already in use.`,
   related_account: t`Your account is linked to this lot’s consignor, so you cannot bid on it.`,
   paddle_taken: t`Another bidder in this sale has that paddle number.`,

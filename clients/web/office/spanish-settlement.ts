@@ -43,6 +43,18 @@ export const spanish: Readonly<Record<string, string>> = {
   'Change the paddle number or the price.': 'Cambia el número de paleta o el precio.',
   'Changed since settling': 'Cambió tras liquidar',
   'Charges unknown': 'Cargos desconocidos',
+  '{0}, lot {1}': '{0}, lote {1}',
+  '{0}: “{1}”': '{0}: «{1}»',
+  '{0}: “{1}”, sold': '{0}: «{1}», vendido',
+  'Choose an answer': 'Elige una respuesta',
+  'Choose an answer, and save again.': 'Elige una respuesta y vuelve a guardar.',
+  'These lots use the previous code or name. Do they belong to {0}?':
+    'Estos lotes usan el código o nombre anterior. ¿Pertenecen a {0}?',
+  'This consignor’s lots get the new code or name. The others keep their text, and pay whomever it names, even if they are already sold.':
+    'Los lotes de este consignante reciben el nuevo código o nombre. Los demás conservan su texto y se pagan a quien este nombre, aunque ya estén vendidos.',
+  'Yes, all of them': 'Sí, todos',
+  'No, none of them': 'No, ninguno',
+  'Only those that I tick': 'Solo los que marque',
   'Choose a consignor.': 'Elige un consignante.',
   'Choose consignor': 'Elegir consignante',
   'Choose the currency of this consignor’s sales. The amounts are not converted.':

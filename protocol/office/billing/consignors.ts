@@ -5,7 +5,7 @@
  */
 
 import { z } from 'zod'
-import { nameLengthMax } from '../../limits.ts'
+import { askedLotsMax, nameLengthMax } from '../../limits.ts'
 import { amountMax } from '../../money.ts'
 import { basisPointsMax, premiumBandsMax } from '../../sales/charges.ts'
 import { contactFields } from '../../values/contact-fields.ts'
@@ -79,6 +79,16 @@ export const consignorBody = z.strictObject({
     .describe('Only in the list: the listed consignor who is the same person, after a merge'),
 })
 export type ConsignorBody = z.infer<typeof consignorBody>
+
+/** Part of the problem `consignor_has_lots`. */
+export const consignedLotBody = z.strictObject({
+  auctionId,
+  lot: z.string().exactOptional().describe('Absent for an auction outside a sale'),
+  saleTitle: z.string().describe('The title of the sale, or of an auction outside a sale'),
+  text: z.string().describe("The lot's `consignor` field"),
+  isSold: z.boolean(),
+})
+export type ConsignedLotBody = z.infer<typeof consignedLotBody>
 
 /** 200 of GET /consignors, sorted by name. */
 export const consignorsBody = z.strictObject({
@@ -274,6 +284,14 @@ export const consignorBodies = {
     repriceSaleId: saleId
       .exactOptional()
       .describe('A sale in which the terms also apply to the lots already sold'),
+    lotsFollow: z
+      .union([z.boolean(), z.array(auctionId).max(askedLotsMax).readonly()], {
+        error: `must be true, false or an array of at most ${askedLotsMax} auction ids`,
+      })
+      .exactOptional()
+      .describe(
+        'Required if lots use the code or name that changes: whether they stay with this consignor and get the new text, or the ids of those that do. The others keep their text, and their proceeds go to whomever it names',
+      ),
   }),
   /** POST /sales/:id/statements/:consignorId/expenses */
   addExpense: z.object({

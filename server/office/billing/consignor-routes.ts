@@ -40,6 +40,7 @@ import { Directory } from '../directory/directory.ts'
 import { Enrolment } from '../directory/enrolment.ts'
 import { limitRegistration, type PeopleContext } from '../directory/routes.ts'
 import { findScope, type RegisterScope } from './consignor-scope.ts'
+import { canLotsLeave, leaveLots, previewChange } from './following-lots.ts'
 import { linkConsignors } from './statements.ts'
 
 export type ChangePerson = (call: Call<undefined>, changes: HttpBodyOf<'changeBuyer'>) => Promise<HttpAnswer>
@@ -100,7 +101,7 @@ const refusalAnswer = (reply: Rejected): HttpAnswer =>
     details: {
       consignor_exists:
         reply.field === 'code'
-          ? 'choose a different code'
+          ? "choose a different code. To swap two codes, first remove the other consignor's"
           : 'if this is a different person with the same name, give them a code',
       limit_exceeded: `there can be ${limits.consignorsMax} consignors, and ${limits.consignorsPerSellerMax} for one seller`,
       state_changed: 'somebody else changed this consignor at the same time: try again',
@@ -191,7 +192,7 @@ async function changeConsignor(
   changePerson: ChangePerson,
   call: Call,
   scope: RegisterScope,
-  { code, commission, repriceSaleId, ...details }: HttpBodyOf<'changeConsignor'>,
+  { code, commission, lotsFollow, repriceSaleId, ...details }: HttpBodyOf<'changeConsignor'>,
 ): Promise<HttpAnswer> {
   const { cluster } = call
   const id = call.params['id'] as SubjectId
@@ -203,6 +204,9 @@ async function changeConsignor(
   if (repriceSaleId !== undefined && !(book && may(call.identity, 'statements.edit', book)))
     return problemAnswer('sale_not_found')
 
+  // If an earlier change was interrupted, every group must get its `leftLotIds` before this version drops them.
+  await copyRegisterToAll(cluster)
+
   // A form sends every field, and only the ones that differ need permission.
   const shown = { ...person, name: before.names[0] }
   const changes: typeof details = Object.fromEntries(
@@ -210,9 +214,9 @@ async function changeConsignor(
       ([field, value]) => value !== (shown[field as keyof typeof details] ?? ''),
     ),
   )
-  const { code: oldCode = '', ...kept } = before
+  const { code: oldCode = '', leftLotIds: _, ...kept } = before
   const newCode = code ?? oldCode
-  const consignor = {
+  const changed = {
     ...kept,
     version: before.version + 1,
     names: [...new Set([...(changes.name === undefined ? [] : [changes.name]), ...before.names])].slice(
@@ -222,19 +226,78 @@ async function changeConsignor(
     ...(newCode !== '' && { code: newCode }),
     terms: commission ?? before.terms,
   }
-  const reply = await saveConsignor(cluster, consignor)
-  if (!reply.ok) return refusalAnswer(reply)
-  if (Object.keys(changes).length > 0) {
-    const changed = await changePerson(
+  const isRenamed = newCode !== oldCode || changes.name !== undefined
+  const decided = isRenamed ? await decideLots(call, changed, lotsFollow) : { consignor: changed }
+  if ('refusal' in decided) return decided.refusal
+
+  const { consignor } = decided
+  const refusal = await saveWithDetails(cluster, before, consignor, async () => {
+    if (Object.keys(changes).length === 0) return undefined
+    const answer = await changePerson(
       { ...call, query: undefined },
       { ...changes, ...(changes.email && { vouch: true }) },
     )
-    if (changed.status !== 200) {
-      // A refused request changes nothing.
-      await saveConsignor(cluster, { ...before, version: consignor.version + 1 })
-      return changed
-    }
-  }
+    return answer.status === 200 ? undefined : answer
+  })
+  if (refusal !== undefined) return refusal
+
   if (book) await linkConsignors(cluster, book.id, id)
   return respondWith(cluster, 200, consignor)
+}
+
+/** Only staff know whether a lot meant the person or the code, so a request that does not say is refused. */
+async function decideLots(
+  call: Call,
+  changed: Consignor,
+  lotsFollow: HttpBodyOf<'changeConsignor'>['lotsFollow'],
+): Promise<{ readonly consignor: Consignor } | { readonly refusal: HttpAnswer }> {
+  if (!(await canLotsLeave(call.cluster))) {
+    if (lotsFollow === undefined || lotsFollow === true) return { consignor: changed }
+    const detail = 'every lot follows its consignor until the upgrade is finished'
+    return { refusal: problemAnswer('state_changed', { detail }) }
+  }
+
+  const { clash, lots } = await previewChange(call, changed)
+  if (clash !== undefined)
+    return { refusal: refusalAnswer({ ok: false, code: 'consignor_exists', field: clash }) }
+  if (lots.length === 0) return { consignor: changed }
+
+  // A mistyped id would let the lot that was meant go.
+  const listedIds = new Set<string>(lots.map(({ auctionId }) => auctionId))
+  const unlistedId =
+    typeof lotsFollow === 'object' ? lotsFollow.find((one) => !listedIds.has(one)) : undefined
+  if (unlistedId !== undefined)
+    return {
+      refusal: invalid(`lotsFollow has ${unlistedId}, which is not a lot that uses this code or name`),
+    }
+  if (lotsFollow !== undefined) return { consignor: leaveLots(changed, lots, lotsFollow) }
+
+  const detail =
+    "repeat the request with lotsFollow: true if the listed lots are this consignor's, false if they are not, or the ids of those that are"
+  return { refusal: problemAnswer('consignor_has_lots', { detail, lots }) }
+}
+
+/** Saves the register's entry and the person's details, so that a refusal of the details changes nothing. */
+async function saveWithDetails(
+  cluster: Cluster,
+  before: Consignor,
+  consignor: Consignor,
+  changeDetails: () => Promise<HttpAnswer | undefined>,
+): Promise<HttpAnswer | undefined> {
+  async function save(): Promise<HttpAnswer | undefined> {
+    const reply = await saveConsignor(cluster, consignor)
+    return reply.ok ? undefined : refusalAnswer(reply)
+  }
+
+  // A sold lot that has left would come back at other terms, so this entry cannot be taken back, and goes last.
+  if (consignor.leftLotIds !== undefined) return (await changeDetails()) ?? save()
+
+  const unsaved = await save()
+  if (unsaved !== undefined) return unsaved
+  const refusal = await changeDetails()
+  if (refusal !== undefined) {
+    const { leftLotIds: _, ...restored } = before
+    await saveConsignor(cluster, { ...restored, version: consignor.version + 1 })
+  }
+  return refusal
 }

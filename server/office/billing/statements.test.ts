@@ -93,7 +93,7 @@ describe('consignors', () => {
     const mary = await enter('Mary Brown', { code: 'MB' })
     for (const lot of ['1', '2']) await addLot(lot, 'MB')
     await hammer('1')
-    await must('PATCH', `/consignors/${mary}`, { code: 'MBR' })
+    await must('PATCH', `/consignors/${mary}`, { code: 'MBR', lotsFollow: true })
     await enter('Mark Black', { code: 'MB' })
 
     const to = String((await must('POST', '/sales', { title: 'Next' }))['id'])
@@ -102,12 +102,91 @@ describe('consignors', () => {
 
     for (const id of [`${saleId}:2`, `${to}:1`, `${copy}:2`])
       expect(await must('GET', `/auctions/${id}/terms`), id).toMatchObject({
-        private: { consignor: 'MB' },
-        keptConsignorId: mary,
+        private: { consignor: 'MBR' },
       })
     expect(await must('GET', `/sales/${to}/statements`)).toMatchObject({
       statements: [{ consignorId: mary }],
     })
+  })
+
+  test('CONSIGN12 a new code lists the lots that use the old one, and only the chosen lots follow', async () => {
+    const { addLot, enter, must, saleId, sell, send } = await openSale()
+    const eve = await enter('Eve Stone', { code: '21' })
+    await sell('2', '21', 1_000)
+    await addLot('10', '21')
+    await addLot('11', 'Eve Stone')
+    const change = (body: object) => send('PATCH', `/consignors/${eve}`, { code: '12', ...body })
+    const readText = async (lot: string) => (await must('GET', `/auctions/${saleId}:${lot}/terms`))['private']
+
+    expect((await change({})).body).toMatchObject({
+      status: 409,
+      code: 'consignor_has_lots',
+      lots: [
+        { auctionId: `${saleId}:2`, lot: '2', saleTitle: 'Clocks', text: '21', isSold: true },
+        { auctionId: `${saleId}:10`, isSold: false },
+      ],
+    })
+    expect((await change({ lotsFollow: ['2'] })).status).toBe(400)
+    expect((await must('GET', '/consignors'))['consignors']).toMatchObject([{ code: '21' }])
+
+    for (const attempt of ['first', 'retry'])
+      expect((await change({ lotsFollow: [`${saleId}:2`] })).status, attempt).toBe(200)
+    const dan = await enter('Dan Wood', { code: '21' })
+    expect(await Promise.all(['2', '10', '11'].map(readText))).toEqual(
+      ['12', '21', 'Eve Stone'].map((consignor) => ({ consignor })),
+    )
+    expect((await must('GET', `/sales/${saleId}/statements`))['statements']).toMatchObject([
+      { consignorId: dan, lots: [{ lot: '10' }] },
+      { consignorId: eve, due: 900, lots: [{ lot: '2' }, { lot: '11' }] },
+    ])
+  })
+
+  test("CONSIGN12 two consignors who had each other's codes swap them after the hammer", async () => {
+    const { enter, list, must, sell, send } = await openSale()
+    const eve = await enter('Eve Stone', { code: '21' })
+    const dan = await enter('Dan Wood', { code: '12', commission: flat(20) })
+    await sell('1', '21', 100_000)
+    await sell('2', '12', 1_000)
+
+    expect((await send('PATCH', `/consignors/${eve}`, { code: '12' })).body).toMatchObject({
+      code: 'consignor_exists',
+    })
+    await must('PATCH', `/consignors/${dan}`, { code: '', lotsFollow: false })
+    await must('PATCH', `/consignors/${eve}`, { code: '12', lotsFollow: false })
+    await must('PATCH', `/consignors/${dan}`, { code: '21' })
+
+    expect(await list()).toMatchObject({
+      statements: [
+        { consignorId: dan, due: 80_000 },
+        { consignorId: eve, due: 900 },
+      ],
+      unmatched: [],
+    })
+  })
+
+  test('CONSIGN12 a lot that does not follow a new name is not found by the former one', async () => {
+    const { enter, list, must, sell, send } = await openSale()
+    const ann = await enter('Ann Lee')
+    await sell('1', 'Ann Lee', 1_000)
+    const change = { name: 'Ann Leigh', lotsFollow: false }
+
+    expect((await send('PATCH', `/consignors/${ann}`, { ...change, phone: 'none' })).status).toBe(400)
+    expect(await list()).toMatchObject({ statements: [{ name: 'Ann Lee', due: 900 }] })
+
+    await must('PATCH', `/consignors/${ann}`, change)
+    expect((await list()).unmatched).toEqual([{ text: 'Ann Lee', lots: ['1'] }])
+  })
+
+  test("CONSIGN11 a seller who guessed a code of the house does not learn the consignor's name", async () => {
+    const { addLot, must, saleId } = await openSale()
+    const token = house.operatorToken
+    const entered = { name: 'Lady Secret', code: 'LS', commission: flat(10) }
+    const { id } = (await house.ask('/consignors', { token, body: entered })).body
+    await addLot('1', 'LS')
+
+    const body = { code: '', lotsFollow: true }
+    expect((await house.ask(`/consignors/${id}`, { method: 'PATCH', token, body })).status).toBe(200)
+    expect((await must('GET', `/auctions/${saleId}:1/terms`))['private']).toEqual({ consignor: 'LS' })
   })
 
   test('CONSIGN1 a retry enters one consignor, a namesake needs a code, and sellers see only their own', async () => {
@@ -149,7 +228,7 @@ describe('consignors', () => {
       unmatched: [{ text: 'Bo Li', lots: ['3', '4'] }],
       openLots: 4,
     })
-    await must('PATCH', `/consignors/${jose}`, { name: 'José García Ruiz' })
+    await must('PATCH', `/consignors/${jose}`, { name: 'José García Ruiz', lotsFollow: true })
     await must('POST', `${path}/publish`, {})
     for (const lot of ['1', '2', '3']) await hammer(lot, 1_000)
     await hammer('4')

@@ -77,7 +77,7 @@ async function forgetEntry(cluster: Cluster, personId: SubjectId): Promise<void>
     const [known] = await readConsignors(cluster, [personId])
     if (known === undefined) return
     if (known.names.length === 0) return copyRegisterToAll(cluster)
-    const { code: _, ...rest } = known
+    const { code: _, leftLotIds: __, ...rest } = known
     const reply = await saveConsignor(cluster, { ...rest, names: [], version: known.version + 1 })
     if (reply.ok || reply.code !== 'state_changed') return
   }

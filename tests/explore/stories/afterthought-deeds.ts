@@ -106,15 +106,15 @@ export const consignorPlays = {
     await stage.act('olga', 'changeConsignor', `/consignors/${consignor.id}`, body)
   },
 
-  /** The lots keep the old code in their private field. */
+  /** The lots follow, so their private field gets the new code. */
   async changeCode(stage, move, view) {
     const consignor = findConsignor(stage, move, view)
     if (consignor === undefined) return
     const code = `n${stage.cast.serial}x${move.seed}`
-    await stage.act('olga', 'changeConsignor', `/consignors/${consignor.id}`, { code })
+    await stage.act('olga', 'changeConsignor', `/consignors/${consignor.id}`, { code, lotsFollow: true })
   },
 
-  /** A new consignor gets the code that the sale's lots name. The server refuses that while somebody has the code. */
+  /** A new consignor gets the code that the sale's lots named at first. The server refuses that while somebody has the code. */
   async reuseCode(stage, move, view) {
     const { cast } = stage
     if (findConsignor(stage, move, view) === undefined) return

@@ -33,7 +33,7 @@ function indexConsignors(listed: ConsignorsBody): Register {
   return { ...listed, find: (text = '') => byCode.get(text.toLowerCase()) ?? byKey.get(nameKey(text)) }
 }
 
-/** A lot keeps its consignor when their code or name changes, so its stored text must find that consignor. */
+/** A lot keeps its consignor where no text finds them, as with a namesake, so its stored text must stand for that consignor. */
 export function followLot(
   register: Register,
   { keptConsignorId, private: fields }: StaffTermsBody,

@@ -27,6 +27,7 @@ import { formatAmountField, readAmountField } from '../../staff/typed-values.ts'
 import { formatBands, readBands, TierList } from '../catalogue/bands.tsx'
 import { Section } from '../catalogue/form-parts.tsx'
 import { blameField, DetailFields, readDetails, useDetails } from '../people/fields.tsx'
+import { useFollowingLots } from './following-lots.tsx'
 
 export const formatPercent = (basisPoints: number): string =>
   (basisPoints / 10_000).toLocaleString(locale, { style: 'percent', maximumFractionDigits: 2 })
@@ -164,6 +165,7 @@ export function ConsignorDialog({
   const { id } = consignor
   const details = useDetails(consignor)
   const code = useSignal(consignor.code ?? '')
+  const followingLots = useFollowingLots(consignor.name ?? '', [code.value, details.name.value])
   const terms = useEdits(formatCommission(consignor.commission, currency.value))
   const rate = terms.bind('rate')
   const tiers = terms.bind('tiers')
@@ -189,7 +191,9 @@ export function ConsignorDialog({
       return sendOnce(added, (key) => apiOf(app.http).addConsignor({ body: added, idempotencyKey: key }))
     }
     const body = isEmpty(terms.changes) ? changes : { ...changes, commission: await readEditedTerms() }
-    return apiOf(app.http).changeConsignor({ id, body })
+    return followingLots.send((answer) =>
+      apiOf(app.http).changeConsignor({ id, body: { ...body, ...answer } }),
+    )
   }
 
   async function save(): Promise<void> {
@@ -225,6 +229,7 @@ export function ConsignorDialog({
               hint={t`A short form for your spreadsheets.`}
             />
           </div>
+          {followingLots.field}
           <Section
             title={t`Terms`}
             hint={id === undefined ? undefined : t`New terms apply to lots that are sold from now on.`}
