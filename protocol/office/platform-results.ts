@@ -1,6 +1,7 @@
 /** Schemas for importing the lots that were won on an outside bidding platform. Source: docs/guides/saleroom.md. */
 import { z } from 'zod'
 import { titleLengthMax } from '../limits.ts'
+import { amountMax } from '../money.ts'
 import { unlessReconnecting } from '../sales/unless-reconnecting.ts'
 import { amount, count, list, lotNumber } from '../values/fields.ts'
 import { guestBodies, guestsPerImportMax } from './guests.ts'
@@ -33,6 +34,11 @@ const platformResult = listedLot.extend({
 })
 export type PlatformResult = z.infer<typeof platformResult>
 
+const tally = z.record(z.string().max(32), z.int().min(-amountMax).max(amountMax), {
+  error: 'must be the tally of the previous dry run',
+})
+export type ResultsTally = z.infer<typeof tally>
+
 export const platformBodies = {
   importResults: z.object({
     results: z
@@ -63,6 +69,11 @@ export const platformBodies = {
       .boolean({ error: 'must be true or false' })
       .exactOptional()
       .describe('Reports what would happen and changes nothing'),
+    tally: tally
+      .exactOptional()
+      .describe(
+        "For a dry run in batches: the previous batch's `tally`, so that its rows count towards spending limits",
+      ),
   }),
 } as const
 
@@ -105,5 +116,10 @@ export const resultsImportedBody = z.strictObject({
   dryRun: z.boolean(),
   results: list(resultOutcome).describe('One for each row, in the order of the request'),
   unsold: list(unsoldOutcome).exactOptional().describe('One for each row of `unsold`'),
+  tally: tally
+    .exactOptional()
+    .describe(
+      'In a dry run: what the rows so far add for buyers with a spending limit. Send it with the next batch',
+    ),
 })
 export type ResultsImportedBody = z.infer<typeof resultsImportedBody>

@@ -29,6 +29,10 @@ const harmless: Record<string, readonly string[]> = {
     'POST /auctions/{id}/cancel unlessReconnecting',
     'POST /auctions/{id}/paper-result unlessReconnecting',
     'POST /sales/{id}/close unlessReconnecting',
+    'PATCH /consignors/{id} lotsFollow',
+  ],
+  'A page sends it only if a response had it, and the previous release returns none': [
+    'POST /sales/{id}/results/import tally',
   ],
   'A page sends it only for a stuck event, which no server lists before the upgrade is finished': [
     'POST /marketplace/webhooks skip',

@@ -1,5 +1,6 @@
 /** The preview of a platform's results refuses each row that the import would refuse. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import type { ResultsImportedBody } from '../../../protocol/office/platform-results.ts'
 import { TestHouse } from '../../testing/test-server.ts'
 
 let house: TestHouse
@@ -59,4 +60,60 @@ test('LIVE9: a preview refuses lots that have left or are paid for, and buyers w
       { outcome: 'refused' },
       refused('limit'),
     ])
+})
+
+/** A sale in which a paddle may spend $150. */
+async function openLimitedSale(lots: number): Promise<string> {
+  const { id } = await send('/sales', { title: 'An estate', limit: 150_00 })
+  for (let lot = 1; lot <= lots; lot++)
+    await send(`/sales/${id}/lots`, { lot: `${lot}`, title: 'Clock', openingBid: 1_00, durationMs: 600_000 })
+  return id
+}
+
+const listOutcomes = ({ results }: ResultsImportedBody): string[] => results.map(({ outcome }) => outcome)
+
+test.each([
+  ['has a paddle', 'open'],
+  ['has a paddle', 'closed'],
+  ['is new', 'open'],
+  ['is new', 'closed'],
+])('LIVE9: a preview adds up the rows of a buyer who %s, on %s lots, also in batches', async (who, state) => {
+  const saleId = await openLimitedSale(4)
+  const buyer = { name: 'Ada Byron', email: `ada.${saleId}@example.org`.toLowerCase() }
+  if (who === 'has a paddle') await send('/people', { ...buyer, saleId, paddle: 1, allowDuplicate: true })
+  if (state === 'closed') await send(`/sales/${saleId}/close`, {})
+  const results = [100_00, 100_00, 50_00, 1_00].map((hammerPrice, at) => ({
+    lot: `${at + 1}`,
+    hammerPrice,
+    buyer,
+  }))
+  const run = (body: object): Promise<ResultsImportedBody> => send(`/sales/${saleId}/results/import`, body)
+  const expected = ['sold', 'refused', 'sold', 'refused']
+
+  expect(listOutcomes(await run({ results, dryRun: true }))).toEqual(expected)
+  const first = await run({ results: results.slice(0, 1), dryRun: true })
+  const rest = await run({ results: results.slice(1), dryRun: true, tally: first.tally })
+  expect([first, rest].flatMap(listOutcomes)).toEqual(expected)
+
+  // Sent one by one, each row meets the sale as the earlier ones have left it.
+  const imported: string[] = []
+  for (const row of results) imported.push(...listOutcomes(await run({ results: [row] })))
+  expect(imported).toEqual(expected)
+})
+
+test('LIVE9: a row that takes a lot from a buyer frees their limit for a later row', async () => {
+  const saleId = await openLimitedSale(2)
+  const bea = { name: 'Bea Bright', email: 'bea@example.org' }
+  await send('/people', { ...bea, saleId, paddle: 1 })
+  await send(`/auctions/${saleId}:1/paper-result`, { paddle: 1, amount: 100_00 })
+  const run = (body: object): Promise<ResultsImportedBody> => send(`/sales/${saleId}/results/import`, body)
+  const taken = { lot: '1', hammerPrice: 120_00, buyer: { name: 'Hal Hart', email: 'hal@example.org' } }
+  const later = { lot: '2', hammerPrice: 100_00, buyer: bea }
+
+  const undecided = await run({ results: [taken, later], dryRun: true })
+  expect(listOutcomes(undecided)).toEqual(['conflict', 'refused'])
+
+  const results = [{ ...taken, overrides: undecided.results[0]?.conflict?.version }, later]
+  for (const dryRun of [true, false])
+    expect(listOutcomes(await run({ results, dryRun }))).toEqual(['sold', 'sold'])
 })

@@ -18,6 +18,7 @@ import type {
 } from '../../../protocol/office/platform-results.ts'
 import { lotIdOf } from '../../../protocol/sales/lots.ts'
 import { type AuctionView, type Command, type Rejected, reads } from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../engine/access/features.ts'
 import { guardEnding } from '../../engine/auctions/ending-guard.ts'
 import { subjectOf } from '../../engine/auth/caller.ts'
 import { type Explained, jsonAnswer } from '../../engine/http/answers.ts'
@@ -32,6 +33,7 @@ import type { RefuseEdit } from '../directory/guest-updates.ts'
 import { importConcurrency } from '../directory/import-plan.ts'
 import { limitRegistration, type PeopleContext } from '../directory/routes.ts'
 import { enrolBuyers } from './buyers.ts'
+import { LimitTally } from './limit-tally.ts'
 import { compareUnsold, findRecordedBuyer, planResult, refuseRow, splitResult } from './plan-result.ts'
 
 const reason = 'Won on an outside platform'
@@ -59,7 +61,8 @@ export function platformHandlers(context: PlatformContext, refuseEdit: RefuseEdi
         return (row: PlatformResult) => recordedBuyers.get(row) ?? find(row)
       }
       const findKnown = await enrol(rows, true)
-      const results = await limit.map(rows, (row) => previewResult(call, sale.id, body, row, findKnown(row)))
+      const tally = new LimitTally(dryRun ? body.tally : undefined)
+      const results = await previewResults(call, sale.id, body, rows, findKnown, tally)
       const unsold =
         body.unsold && (await limit.map(body.unsold, (row) => compareUnsold(cluster, sale.id, row)))
       if (!dryRun) {
@@ -75,7 +78,13 @@ export function platformHandlers(context: PlatformContext, refuseEdit: RefuseEdi
         await invoiceAgain(context, call, sale.id, recorded)
       }
       for (const at of unclear) results[at] = { detail: unclearBuyer, ...(results[at] as ResultOutcome) }
-      return jsonAnswer(200, { dryRun, results, ...(unsold && { unsold }) } satisfies ResultsImportedBody)
+      const added = dryRun ? tally.describe() : undefined
+      return jsonAnswer(200, {
+        dryRun,
+        results,
+        ...(unsold && { unsold }),
+        ...(added && { tally: added }),
+      } satisfies ResultsImportedBody)
     },
   } satisfies Partial<Handlers>
 }
@@ -95,23 +104,65 @@ function guardImport(
 const isDue = ({ isMailHeld, outcome }: ResultOutcome, { holdsMail }: HttpBodyOf<'importResults'>): boolean =>
   outcome === 'sold' || outcome === 'repriced' || (isMailHeld === true && !holdsMail)
 
-/** Plans a row, and refuses it if the command that would sell the lot is going to. */
-async function previewResult(
+/** Plans the rows in their order, and refuses each one that the command which sells its lot is going to refuse. */
+async function previewResults(
   call: Call,
   saleId: SaleId,
   body: HttpBodyOf<'importResults'>,
+  rows: readonly PlatformResult[],
+  findBuyer: (row: PlatformResult) => GuestResult,
+  tally: LimitTally,
+): Promise<ResultOutcome[]> {
+  const { cluster } = call
+  // Fallback for release 0.13.0: its state nodes cannot weigh a result, so each row is judged alone.
+  const canWeigh = await isFeatureOn(cluster, 'counted_book', cluster.groupOf(lotIdOf(saleId, '1')))
+  const planned = await pLimit(importConcurrency).map(rows, async (row) => {
+    const buyer = findBuyer(row)
+    const plan = await planResult(cluster, saleId, body, row, buyer)
+    if (plan.outcome !== 'sold' && plan.outcome !== 'conflict') return { row, buyer, plan }
+
+    const auctionId = lotIdOf(saleId, row.lot)
+    const wanted = { saleId, auctionId, price: row.hammerPrice, ...(buyer.id && { personId: buyer.id }) }
+    const [refusal, weight] = await Promise.all([
+      cluster.read(reads.resultRefusal, wanted),
+      canWeigh ? cluster.read(reads.resultWeight, wanted) : undefined,
+    ])
+    return { row, buyer, plan, refusal, weight }
+  })
+
+  const results: ResultOutcome[] = []
+  for (const { buyer, plan, refusal: alone, row, weight } of planned) {
+    let refusal = alone
+    // Earlier rows can use up a limit, and they can free it.
+    if (weight !== undefined && (alone === undefined || alone.code === 'over_limit')) {
+      const weighed = { row, buyer, weight }
+      refusal = tally.admits(weighed) ? undefined : { code: 'over_limit' }
+      if (refusal === undefined && plan.outcome === 'sold') tally.add(weighed)
+    }
+    results.push(
+      refusal === undefined
+        ? plan
+        : {
+            ...pick(plan, ['differs', 'lotTitle']),
+            ...refuseRow(await explainRefusal(call, saleId, row, buyer, refusal)),
+          },
+    )
+  }
+  return results
+}
+
+async function explainRefusal(
+  call: Call,
+  saleId: SaleId,
   row: PlatformResult,
   buyer: GuestResult,
-): Promise<ResultOutcome> {
+  refusal: { readonly code: string },
+): Promise<string> {
   const { cluster } = call
-  const plan = await planResult(cluster, saleId, body, row, buyer)
-  if (plan.outcome !== 'sold' && plan.outcome !== 'conflict') return plan
+  if (refusal.code === 'over_limit' && buyer.paddle === undefined)
+    return "the buyer would exceed the sale's limit: give them a paddle with a higher limit first"
 
   const auctionId = lotIdOf(saleId, row.lot)
-  const wanted = { saleId, auctionId, price: row.hammerPrice, ...(buyer.id && { personId: buyer.id }) }
-  const refusal = await cluster.read(reads.resultRefusal, wanted)
-  if (refusal === undefined) return plan
-
   const reply = { ok: false, ...refusal } as Rejected
   const command: Command = {
     type: 'enter_paper_result',
@@ -121,7 +172,7 @@ async function previewResult(
     amount: row.hammerPrice,
   }
   const detail = await causeOf(cluster, cluster.groupOf(auctionId), command, reply)
-  return { ...pick(plan, ['differs', 'lotTitle']), ...refuseRow(detail ?? problems[reply.code].title) }
+  return detail ?? problems[reply.code].title
 }
 
 async function recordResult(
@@ -133,7 +184,9 @@ async function recordResult(
 ): Promise<ResultOutcome> {
   const { cluster } = call
   // The lot may have changed while the buyers were added.
-  const plan = await previewResult(call, saleId, body, row, buyer)
+  const [plan] = (await previewResults(call, saleId, body, [row], () => buyer, new LimitTally())) as [
+    ResultOutcome,
+  ]
   if (!isDue(plan, body)) return plan
   const { isMailHeld, ...done } = plan
   const { outcome, paddle } = plan

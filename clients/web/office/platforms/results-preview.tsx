@@ -2,8 +2,13 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
+import { bodyBytesMax } from '../../../../protocol/limits.ts'
 import { guestsPerImportMax } from '../../../../protocol/office/guests.ts'
-import type { ResultOutcome, UnsoldOutcome } from '../../../../protocol/office/platform-results.ts'
+import type {
+  ResultOutcome,
+  ResultsTally,
+  UnsoldOutcome,
+} from '../../../../protocol/office/platform-results.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import { splitBatches } from '../../../core/batches.ts'
@@ -34,10 +39,21 @@ async function sendResults(
   options: Preview['options'],
 ): Promise<JudgedRow[]> {
   const judged: JudgedRow[] = []
-  for (const batch of splitBatches(rows, guestsPerImportMax)) {
+  let tally: ResultsTally | undefined
+  while (judged.length < rows.length) {
+    // In a preview, the tally of the earlier batches shares the request with the rows.
+    const next = rows.slice(judged.length, judged.length + guestsPerImportMax)
+    const [batch = []] = splitBatches(
+      next,
+      guestsPerImportMax,
+      bodyBytesMax - JSON.stringify(tally ?? {}).length,
+    )
     const sent = batch.map(({ row: _, ...result }) => result)
-    const { results } = await apiOf(http).importResults({ id: saleId, body: { ...options, results: sent } })
-    judged.push(...batch.map((row, at) => ({ ...row, ...(results[at] as ResultOutcome) })))
+    const body = { ...options, results: sent, ...(tally && { tally }) }
+
+    const response = await apiOf(http).importResults({ id: saleId, body })
+    tally = response.tally
+    judged.push(...batch.map((row, at) => ({ ...row, ...(response.results[at] as ResultOutcome) })))
   }
   return judged
 }
