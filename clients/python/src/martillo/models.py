@@ -2042,6 +2042,7 @@ ChangeConsignorRequest = TypedDict("ChangeConsignorRequest", {
     "code": NotRequired[Literal[''] | str],
     "commission": NotRequired[_ShowPlatformFeeResponse_fee1],
     "repriceSaleId": NotRequired[str],
+    "lotsFollow": NotRequired[bool | list[str]],
 })
 
 _StatementsBody_unmatched = TypedDict("_StatementsBody_unmatched", {
@@ -3338,6 +3339,7 @@ ImportResultsRequest = TypedDict("ImportResultsRequest", {
     "premiumBasisPoints": NotRequired[int],
     "platformPaddle": NotRequired[int],
     "dryRun": NotRequired[bool],
+    "tally": NotRequired[dict[str, int]],
 })
 
 _ImportResultsResponse_results_conflict = TypedDict("_ImportResultsResponse_results_conflict", {
@@ -3372,6 +3374,7 @@ ImportResultsResponse = TypedDict("ImportResultsResponse", {
     "dryRun": bool,
     "results": list[_ImportResultsResponse_results],
     "unsold": NotRequired[list[_ImportResultsResponse_unsold]],
+    "tally": NotRequired[dict[str, int]],
     "ignoredFields": NotRequired[list[str]],
 })
 
