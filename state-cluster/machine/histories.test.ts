@@ -41,6 +41,7 @@ import { playTransfers } from './testing/customers.ts'
 import { playErasedRecipients } from './testing/erased-recipients.ts'
 import { playGala } from './testing/gala.ts'
 import { playGiving } from './testing/giving.ts'
+import { playHeldLimits } from './testing/held-limits.ts'
 import { recordHeldWins } from './testing/held-wins.ts'
 import { playDeliveredNotices, playInterests, playRecordedMessages } from './testing/interests.ts'
 import { playDepositRefunds, playInvoices, playMoneyCorrections } from './testing/invoices.ts'
@@ -837,6 +838,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-held-lots': playHolds,
   'v1-kept-results': playKeptResults,
   'v1-consignor-texts': playConsignorTexts,
+  'v1-held-limits': playHeldLimits,
   'v1-lasting-holds': playLastingHolds,
   'v1-simulation-undo': playSimulationUndo,
   'v1-handovers': () => withFeatures(42, playHandovers),

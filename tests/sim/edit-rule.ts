@@ -53,7 +53,12 @@ interface Edited {
 }
 
 /** Applies an edit whose sender may manage the lot, or refuses it. */
-export function editLot(lot: ModelLot, { patch, reason, version }: Edit, atMs: number): Edited | Refusal {
+export function editLot(
+  lot: ModelLot,
+  { patch, reason, version }: Edit,
+  atMs: number,
+  meetReserve: () => void,
+): Edited | Refusal {
   const { closesAt, price, seq, terms: before } = lot
   if (version !== undefined && version !== lot.version) return { ok: false, code: 'state_changed', seq }
   const terms = merge(before, lot.liveSale ? { ...patch, durationMs: before.durationMs } : patch)
@@ -79,7 +84,7 @@ export function editLot(lot: ModelLot, { patch, reason, version }: Edit, atMs: n
   if (voidsBids) voidBids(lot)
   Object.assign(lot, { terms, closesAt: nextClose, version: lot.version + 1 })
   lot.units?.setTerms(terms)
-  lot.twin.meetReserve?.(lot)
+  meetReserve()
   if (lot.price !== price || fields.includes('openingBid')) lot.askedFor = undefined
   const shown = fields.filter((name) => name !== 'reserve' || !before.hidesReserve)
   const isCorrection = shown.length > 0 && (isLocked || mayHide || reason !== undefined)

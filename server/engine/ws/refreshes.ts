@@ -19,6 +19,7 @@ interface Sockets {
 }
 
 const paddlesPrefix = keys.paddlesOf('')
+const cutsPrefix = keys.cutsOf('')
 
 /** The people whose paddles an entry has changed. They include a former partner, whom the paddle no longer names. */
 const listPaddleHolders = (touched: FeedBatch['keys']): string[] =>
@@ -61,6 +62,15 @@ export class Refreshes {
         for (const { session } of this.#sockets.ofAuction(event.auctionId) ?? [])
           sendRefresh(session, event.auctionId)
     }
+
+    for (const key of touched) if (key.startsWith(cutsPrefix)) this.#afterCut(key.slice(cutsPrefix.length))
+  }
+
+  /** A spending limit has cut one of the bidder's maximums. That has no event, so the lot is unknown. */
+  #afterCut(bidderId: string): void {
+    this.#sockets.standingChanged?.(bidderId)
+    for (const session of this.#sockets.ofBidder(bidderId) ?? [])
+      for (const auctionId of session.subscriptions.keys()) sendRefresh(session, auctionId)
   }
 
   /** Call when staff may have entered, moved or removed a paddle's bids. */

@@ -63,6 +63,8 @@ export const keys = {
   people: 'people',
   /** A person's bids, standings, exposure and private events. */
   bidsOf: (personId: string): Key => `bids ${personId}`,
+  /** A spending limit has cut one of a person's maximums. No read uses it: it tells servers to refresh the person's watches. */
+  cutsOf: (personId: string): Key => `cuts ${personId}`,
   /** The `won` events of a person's account, which every guest's page follows. */
   winsOf: (personId: string): Key => `wins ${personId}`,
   /** The `lost` events of a person's account. */

@@ -62,10 +62,10 @@ export class Saleroom extends WholeSaleRoom {
     return [guests.find((guest) => highBidder === `paddle-${paddles[guest]}`) ?? highBidder, price / 100]
   }
 
-  audit(change: Partial<TermsRecorded> = {}): Replayed {
-    const dossier = this.state.past.eventsOf('dossier', id)
+  audit(change: Partial<TermsRecorded> = {}, auctionId = id): Replayed {
+    const dossier = this.state.past.eventsOf('dossier', auctionId)
     const all = [...new Set([...dossier, ...this.events])]
-    const own = all.filter((event) => (Object(event).auctionId ?? Object(event).object) === id)
+    const own = all.filter((event) => (Object(event).auctionId ?? Object(event).object) === auctionId)
     return replayAuction({ ...(dossier[0] as TermsRecorded), ...change }, own)
   }
 

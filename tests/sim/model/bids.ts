@@ -11,6 +11,7 @@ import type { UnitSale } from '../unit-sale.ts'
 import { applySoftClose } from './deadlines.ts'
 import { endLot } from './endings.ts'
 import { emit, emitAct, emitPrivate } from './events.ts'
+import { capLeader, findCap } from './limit-cuts.ts'
 import type { Model } from './model.ts'
 import { notifyLatest } from './outbox.ts'
 
@@ -51,6 +52,7 @@ export function placeBid(
   const priceBefore = lot.price
   const bids = bidsOf(lot, subject)
   const mayHaveMaximum = isFloor && before === subject && lot.floorLeader !== subject
+  const cap = model.holdsLimits && before !== subject ? findCap(model, lot) : undefined
   const { askedFor } = lot
   // An auctioneer may take less than a full increment from the room.
   if (isFloor && lot.liveSale && priceBefore !== undefined) lot.askedFor = amount
@@ -65,6 +67,13 @@ export function placeBid(
     putBack(lot, bids)
     lot.offers.splice(bids.offers.length)
     return { ok: false, code: 'over_limit' }
+  }
+  // A price beyond the leader's limit cuts their maximum first.
+  if (cap !== undefined && (lot.price as number) > cap) {
+    putBack(lot, bids)
+    lot.offers.splice(bids.offers.length)
+    capLeader(model, lot)
+    return placeBid(model, command, isFloor)
   }
   lot.undo = { ...bids, opened: model.sales.ofLot(lot)?.opened, floorLeader: lot.floorLeader }
   lot.floorLeader = isFloor && lot.twin.highBid(lot)?.bidder === subject ? subject : undefined

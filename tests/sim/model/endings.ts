@@ -4,6 +4,7 @@ import { alias, committedTo, type ModelLot, openedReserve } from '../model-lot.t
 import { countUnits } from '../sale-book.ts'
 import type { UnitSale } from '../unit-sale.ts'
 import { emit, emitPrivate, tellSale } from './events.ts'
+import { capAfterWin, capSealedBids } from './limit-cuts.ts'
 import type { Model } from './model.ts'
 import { notify } from './outbox.ts'
 
@@ -11,6 +12,7 @@ import { notify } from './outbox.ts'
 export function closeLot(model: Model, lot: ModelLot): void {
   const { hidden } = lot
   if (hidden === undefined || (!hidden.isRevealing && hidden.of.size === 0)) {
+    capSealedBids(model, lot)
     endLot(model, lot, lot.twin.hammer(lot))
     return
   }
@@ -89,6 +91,7 @@ export function endLot(
     ...(quantity && { quantity }),
     ...model.sales.charged(lot, total),
   })
+  capAfterWin(model, lot)
   notify(model, lot.owner, lot, 2)
   model.outboxEntries.push(`WON_AUCTION ${lot.id} ${hammer.winner}`)
   lot.isBooked = model.hasBooks

@@ -31,6 +31,7 @@ export function configure(model: Model, command: Extract<Command, { type: 'confi
   model.lostRooms.takesSample ||= command.features.includes(featureNumbers.fair_samples)
   model.recovery.judgesSample ||= command.features.includes(featureNumbers.fair_samples)
   model.hasWaitingBook ||= command.features.includes(featureNumbers.waiting_book)
+  model.holdsLimits ||= command.features.includes(featureNumbers.counted_book)
   model.hasBooks ||= command.features.includes(featureNumbers.invoices)
   model.hasAccounts ||= command.features.includes(featureNumbers.customer_accounts)
   model.hasWriteOffs ||= command.features.includes(featureNumbers.one_answer)

@@ -7,6 +7,7 @@ import { mayLead } from '../sale-book.ts'
 import { extendLot, pauseLot, reportNewClose } from './deadlines.ts'
 import { closeLot, retireLot } from './endings.ts'
 import { emit, emitAct, tellSale } from './events.ts'
+import { meetReserveWithinLimit } from './limit-cuts.ts'
 import type { Model } from './model.ts'
 import { notify } from './outbox.ts'
 
@@ -80,7 +81,7 @@ export function editAuction(model: Model, command: Extract<Command, { type: 'edi
   if (lot === undefined) return model.refuseMissing(auctionId)
   if (!mayManage(model, lot, command)) return { ok: false, code: 'not_the_seller' }
   const fromMs = lot.closesAt
-  const edited = editLot(lot, command, model.atMs)
+  const edited = editLot(lot, command, model.atMs, () => meetReserveWithinLimit(model, lot))
   if (!edited.ok) return edited
   const { fields, voidsBids } = edited
   if (voidsBids) for (const { bidder } of lot.offers) model.requests.leave(`bidder ${lot.id} ${bidder}`)

@@ -68,6 +68,7 @@ export abstract class Model {
   followsStandings = false
   correctsBids = false
   hasWaitingBook = false
+  holdsLimits = false
   numbersWarnings = false
   hasBooks = false
   hasAccounts = false

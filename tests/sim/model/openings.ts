@@ -1,14 +1,14 @@
 /** Models creating and opening an auction. */
 
 import type { Command, Reply } from '../../../state-cluster/machine/index.ts'
-import { cutMaximum } from '../edit-rule.ts'
 import { makeLive } from '../live-rule.ts'
 import { areLawful, fallingPriceOf, findClose, hiddenIn, type ModelLot } from '../model-lot.ts'
-import { lower, sortAbsenteeBids, type Twin, twinOf } from '../twins.ts'
+import { sortAbsenteeBids, type Twin, twinOf } from '../twins.ts'
 import { UnitSale } from '../unit-sale.ts'
 import { placeBid } from './bids.ts'
 import { alignGroup } from './deadlines.ts'
 import { emit, emitCreation, emitPrivate, tellSale } from './events.ts'
+import { capLeader } from './limit-cuts.ts'
 import type { Model } from './model.ts'
 import { notify } from './outbox.ts'
 import { pickOwner } from './owners.ts'
@@ -84,22 +84,19 @@ export function startBidding(model: Model, lot: ModelLot): void {
 }
 
 /** At the call, the leader of the advance bids keeps only as much of their maximum as their limit leaves. */
-function capLeader(model: Model, lot: ModelLot): void {
+function callLeader(model: Model, lot: ModelLot): void {
   const leader = lot.twin.highBid(lot)
   if (!model.hasWaitingBook || leader === undefined) return
 
-  const { price = 0, terms, twin } = lot
-  const headroom = model.sales.publicHeadroom(lot, leader.bidder)
-  if (headroom < leader.max)
-    cutMaximum(lot, leader.bidder, headroom > price ? Math.max(price, lower(terms, headroom)) : price)
-  emitPrivate(model, lot, 'leading', leader.bidder, price, twin.askingBid(lot))
+  capLeader(model, lot)
+  emitPrivate(model, lot, 'leading', leader.bidder, lot.price ?? 0, lot.twin.askingBid(lot))
 }
 
 /** Places the absentee bids when a lot opens, and tells each bidder where they stand. */
 export function bidForAbsent(model: Model, lot: ModelLot): void {
   // The call places no advance bid again, so each bidder's row still answers a retry.
   if (lot.liveSale?.terms.showsAdvanceBids) {
-    capLeader(model, lot)
+    callLeader(model, lot)
     return
   }
 

@@ -70,8 +70,10 @@ export const standing = record('standing', {
   held: added(record('held', { quantity: count, total: count })),
   /** The bidder has used their one chance to lower a maximum. Replies to a bid omit it. */
   hasLowered: added(mark),
-  /** At the call, the bidder's limit cut the maximum to `maxBid`. Replies to a bid omit it. */
+  /** The bidder's limit cut the maximum to `maxBid`. Replies to a bid omit it. */
   isCapped: added(mark),
+  /** A written or cover bid that waits for the lot to open. Replies to a bid omit it. */
+  writtenBid: added(count),
 })
 export type Standing = ValueOf<typeof standing>
 

@@ -23,6 +23,7 @@ import { clockTimeOf, continueClock, startClock, stopClock } from './price-clock
 import { notify, publishPrivate, publishSale, stamp } from './publish.ts'
 import { followLot } from './sales/follow-lot.ts'
 import { isNextInSchedule, laterLots } from './sales/later-lots.ts'
+import { capSealedBids, listCaps } from './sales/limit-cuts.ts'
 import { followsSchedule, keepPlace, makeRoom } from './sales/schedule.ts'
 import { listExtendedTogether } from './sales/sections/extend-together.ts'
 import { extendsAlone, findTurn, setTurn } from './sales/turns.ts'
@@ -106,6 +107,7 @@ export function resume(context: ApplyContext, auction: Auction, closesAtMs?: num
 export function close(context: ApplyContext, auction: Auction): void {
   if (beginReveal(context, auction)) return
   const unrevealed = dropUnrevealed(context, auction)
+  if (auction.format.isSealed) capSealedBids(context, auction)
   const hammer = auction.format.hammer(auction)
   if (auction.format.isSealed)
     openBids(context, auction, hammer !== undefined, forfeitsOf(auction, unrevealed))
@@ -322,22 +324,24 @@ function end(context: ApplyContext, auction: Auction, status: AuctionStatus): vo
  * Call when an auction ends. The ledger's size is public, so only now may it show that a maximum was withdrawn or capped. A lot
  * that is reopened lists the earlier cuts again at its next end.
  */
-function recordCuts(context: ApplyContext, { bidders, id: auctionId }: Auction): void {
+function recordCuts(context: ApplyContext, { bidders, format, id: auctionId }: Auction): void {
   const { atMs, state } = context
   if (!state.ledger.isOpen) return
 
   for (const row of bidders) {
-    const { id: bidderId, onLot, withdrawals = [] } = row
+    const { id: bidderId, withdrawals = [] } = row
     for (const afterSeq of withdrawals)
       context.publish({ type: 'maximum_withdrawn', auctionId, atMs, bidder: aliasOf(row), afterSeq })
-    if (onLot?.capped !== undefined)
+
+    // The ledger gets a sealed bid only as it counted.
+    for (const cap of format.isSealed ? [] : listCaps(row))
       context.publish({
         type: 'maximum_lowered',
         auctionId,
         atMs,
         bidder: aliasOf(row),
         bidderId,
-        ...onLot.capped,
+        ...cap,
       })
   }
 }

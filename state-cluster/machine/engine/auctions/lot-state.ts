@@ -11,6 +11,7 @@ import {
   count,
   flag,
   id,
+  list,
   mark,
   optional,
   record,
@@ -49,8 +50,10 @@ export const lotBidder = record('bidder on a lot', {
   /** The code of the public name (events.ts), if that is not the alias. */
   name: optional(count),
   written: optional(writtenBid),
-  /** At the call, the bidder's limit cut their maximum. Needs the feature `waiting_book`. */
+  /** The latest cut that the bidder's limit made to their maximum. Needs the feature `waiting_book`. */
   capped: added(lowering),
+  /** The cuts before that one, oldest first. Needs the feature `counted_book`. */
+  earlierCaps: added(list(lowering)),
 })
 export type LotBidder = ValueOf<typeof lotBidder>
 

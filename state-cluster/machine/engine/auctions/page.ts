@@ -18,7 +18,7 @@ import { keyOfPage, ordinalsPerPage, pageOf } from './by-ordinal.ts'
 import type { Catalogued } from './catalogue.ts'
 import type { AuctionStatus } from './events.ts'
 import { hasBid } from './last-bid.ts'
-import { findOwnRow, findWrittenRow } from './sales/party.ts'
+import { findOwnRow } from './sales/party.ts'
 import type { AuctionPage, AuctionQuery, OwnPage, OwnQuery } from './view.ts'
 import { viewOf } from './views.ts'
 import { standingAt } from './visibility.ts'
@@ -113,9 +113,9 @@ export function ownPage(state: DomainState, { after: cursor = '0', bidderId, lim
     const bidder = auction && findOwnRow(state, auction, bidderId)
     if (auction === undefined || bidder === undefined) return []
     const you = standingAt(state, bidder)
-    const written = findWrittenRow(state, auction, bidderId)?.onLot?.written
-    if (auction.status === 'scheduled' && written?.amount !== undefined)
-      return [{ auction: viewOf(state, auction), you, writtenBid: written.amount }]
+    // Fallback for release 0.13.0: its processes have the written bid beside the standing, and not in it.
+    const { writtenBid } = you
+    if (writtenBid !== undefined) return [{ auction: viewOf(state, auction), you, writtenBid }]
 
     // A voided bid is listed only when there is a correction to report.
     const isListed = hasBid(bidder) || isAbsenteeBid(auction, you) || you.corrected !== undefined

@@ -7,8 +7,8 @@
  * quantity_invalid · bid_binding · already_leading or bid_too_low · limit_exceeded · over_limit · bid.
  * Events: bid_placed; private outbid to the bidder who lost the lead, or whose bid did not take it; then
  * auction_extended by soft close, or the events of a close if the bid ends the auction.
- * Outbox entries: NEW_BID, OUTBID, and those of a close. A sealed bid produces no events or outbox entries
- * (sealed-bids.ts), except in a rank-only auction (ranks/keep-ranked.ts).
+ * Outbox entries: NEW_BID, OUTBID, MAXIMUM_CUT, and those of a close. A sealed bid produces no events or outbox
+ * entries (sealed-bids.ts), except in a rank-only auction (ranks/keep-ranked.ts).
  *
  * state-cluster/replica/replica.ts applies a bid once it is committed. The format, such as
  * formats/proxy-bidding.ts, sets the price. The events then go to server/engine/ws/fan-out.ts, and the
@@ -30,7 +30,7 @@ import { currentVersions, refuseOtherMultiplier, refuseUnseen } from './binding.
 import type { Arrival, BidKind, BuyNow, PlaceBid } from './commands.ts'
 import { revealForMsOf } from './commitments/terms.ts'
 import type { BidPlaced } from './events.ts'
-import type { BidDecision } from './formats/format.ts'
+import type { BidDecision, BidFacts } from './formats/format.ts'
 import { beforeBid } from './last-bid.ts'
 import { close, softClose } from './lifecycle.ts'
 import type { LotState } from './lot-state.ts'
@@ -40,8 +40,10 @@ import { keepRanked } from './ranks/keep-ranked.ts'
 import type { BidAccepted } from './replies.ts'
 import { leaveBid, takesAbsenteeBids } from './sales/absentee-bids.ts'
 import { noteClaims, refuseBeyondLimit, refuseStranger } from './sales/bidder-checks.ts'
+import { capBeforeRise } from './sales/limit-cuts.ts'
 import { takesAdvanceBids } from './sales/live/advance-bids.ts'
 import { isUnnamedId, nameBidder } from './sales/live/names.ts'
+import { notifyPassedBook } from './sales/live/passed-book.ts'
 import { findParty, sendAsParty } from './sales/party.ts'
 import { isRoomOnly } from './sales/sections/terms.ts'
 import { keepSealed } from './sealed-bids.ts'
@@ -112,7 +114,7 @@ function decideBid(
   }
 
   const via = origin.via !== undefined && context.state.group.has('corrections') ? origin.via : undefined
-  const decision = format.decideBid(auction, {
+  const bid: BidFacts = {
     bidder,
     amount,
     kind,
@@ -122,7 +124,8 @@ function decideBid(
     isCalled,
     maySplit: isCalled && via !== undefined,
     isFromBook: origin.hiddenAmount === 'ignored',
-  })
+  }
+  const decision = format.decideBid(auction, bid)
   if (!decision.isAccepted) return refuseBid(decision.code, auction, context.atMs, decision.askingBid)
 
   // The limits come after the decision, because a paddle's limit counts the maximum that the format accepted.
@@ -135,7 +138,12 @@ function decideBid(
 
   if (format.ranking !== undefined) return keepRanked(context, auction, command, decision)
   if (format.isSealed) return keepSealed(context, auction, command, decision)
-  return acceptPublicBid(context, auction, command, origin, decision, via)
+
+  // The leader's maximum is cut last, so that a refused bid changes nothing.
+  const isCut = bidder !== auction.highBidder && capBeforeRise(context, auction, decision.price)
+  const final = isCut ? format.decideBid(auction, bid) : decision
+  if (!final.isAccepted) fail('a lower maximum of the leader refuses no rival', { id: auction.id })
+  return acceptPublicBid(context, auction, command, origin, final, via)
 }
 
 /** Records a bid that every watcher sees, notifies the bidders, and then extends or closes the auction. */
@@ -167,6 +175,7 @@ function acceptPublicBid(
     publishPrivate(context, 'outbid', outbid, placed.price, placed.askingBid)
     notify(context, 'OUTBID', auction, outbid.id, placed.price)
   }
+  if (auction.status === 'scheduled') notifyPassedBook(context, auction, priceBefore, outbid)
 
   // The reply is built after the close, so that a bidder whose bid ends the auction gets the final standing.
   if (ends) close(context, auction)

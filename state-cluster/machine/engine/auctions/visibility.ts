@@ -13,7 +13,7 @@ import { findCorrected } from './binding.ts'
 import type { ReserveStatus, Standing } from './events.ts'
 import { hasBid } from './last-bid.ts'
 import { clockTimeOf } from './price-clock.ts'
-import { hasPartyLowered } from './sales/party.ts'
+import { findWrittenRow, hasPartyLowered } from './sales/party.ts'
 
 export interface VisibleBids {
   /** Absent before the first bid, and while bids are sealed. */
@@ -70,11 +70,14 @@ function withUnits({ group }: DomainState, bidder: Bidder): Standing {
 export function standingAt(state: DomainState, bidder: Bidder): Standing {
   const { auction } = bidder
   const corrected = findCorrected(state, bidder)
+  const booked = auction.status === 'scheduled' ? findWrittenRow(state, auction, bidder.id) : undefined
+  const writtenBid = booked?.onLot?.written?.amount
   const standing = {
     ...state.office.correctStanding(state, auction, bidder.id, withUnits(state, bidder)),
     ...(corrected && { corrected }),
     ...(hasPartyLowered(state, auction, bidder.id) && { hasLowered: true as const }),
     ...(hasBid(bidder) && bidder.onLot?.capped?.amount === bidder.maxBid && { isCapped: true as const }),
+    ...(writtenBid !== undefined && { writtenBid }),
   }
   const rank = auction.status === 'cancelled' ? undefined : rankOf(auction, bidder)
   if (rank === undefined) return standing

@@ -22,11 +22,11 @@ import { isPastClose } from './lifecycle.ts'
 import { acceptedReply, refuseUnlessTakesMaximum } from './place-bid.ts'
 import { withdrawBidRequest } from './requests.ts'
 import { takesAbsenteeBids, withdrawAbsenteeBid } from './sales/absentee-bids.ts'
-import { noteClaims } from './sales/bidder-checks.ts'
 import { dropBookEntry, findRunningAmount, hasWaitingBook } from './sales/live/book-entries.ts'
 import { findOwnRow, findWrittenRow } from './sales/party.ts'
 import { takeBack } from './sealed-bids.ts'
-import { askingBidAt, isBeyond } from './visibility.ts'
+import { setMaximum } from './set-maximum.ts'
+import { askingBidAt } from './visibility.ts'
 
 export const withdrawBidCommand = declareCommand('withdraw_bid', 72, {
   ...requested,
@@ -83,23 +83,4 @@ export function cutMaximum({ atMs, state }: ApplyContext, bidder: Bidder, maxBid
   setMaximum(state, bidder, maxBid)
   if (state.group.has('advance_bids')) dropWrittenBid(state, bidder)
   return acceptedReply(auction, { bidder, seq: bidder.maxSeq, price, askingBid: askingBidAt(auction, atMs) })
-}
-
-/** Lowers the leader's maximum to `maxBid`, which must cover the price. Nothing that other bidders can see changes. */
-export function setMaximum(state: DomainState, bidder: Bidder, maxBid: Amount): void {
-  const { auction } = bidder
-  const { lot } = auction
-  bidder.maxBid = maxBid
-  state.changes.touch(bidder)
-
-  // Retracting the bidder's last bid must not bring back an earlier maximum beyond this one.
-  if (
-    lot?.last?.alias === bidder.alias &&
-    lot.last.maxSeq > 0 &&
-    isBeyond(auction, lot.last.maxBid, maxBid)
-  ) {
-    auction.lot = { ...lot, last: { ...lot.last, maxBid } }
-    state.changes.touchQuietly(auction)
-  }
-  noteClaims(state, auction, bidder)
 }

@@ -41,8 +41,12 @@ export function replayAuction(terms: TermsRecorded, events: readonly StreamEvent
   const withdrawals = new Map(
     events.flatMap((one) => (one.type === 'maximum_withdrawn' ? [[one.afterSeq, one.bidder] as const] : [])),
   )
+  // If several cuts follow the same event, the lowest counts.
   const lowerings = new Map(
-    events.flatMap((one) => (one.type === 'maximum_lowered' ? [[one.afterSeq, one] as const] : [])),
+    events
+      .filter((one) => one.type === 'maximum_lowered')
+      .sort((x, y) => y.amount - x.amount)
+      .map((one) => [one.afterSeq, one]),
   )
   for (const [at, event] of shown.entries()) {
     const fault =

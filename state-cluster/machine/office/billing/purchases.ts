@@ -15,6 +15,7 @@ import { fail } from '../../core/assert.ts'
 import type { ApplyContext } from '../../core/domain.ts'
 import type { Auction } from '../../engine/auctions/auction.ts'
 import { disclosureOf } from '../../engine/auctions/sales/joining.ts'
+import { capAfterWin } from '../../engine/auctions/sales/limit-cuts.ts'
 import { type Book, isLive, type Purchase } from './book.ts'
 import { type Commission, commissionOn } from './consignors/commission.ts'
 import { commissionSet, type PurchaseFacts, purchaseRecorded, purchaseVoided } from './events.ts'
@@ -133,6 +134,8 @@ export function recordPurchase(context: ApplyContext, book: Book, won: NewPurcha
   const charges = sold.charges ?? chargesFor(book, lot, bidderId, price)
   const purchase = writePurchase(context, book, sold, { charges, seq, epoch, soldAtMs: context.atMs })
   addToWon(context, book, bidderId, price)
+  // A correction may exchange several purchases, so `applyChanges` cuts maximums once all of them have moved.
+  if (via !== 'correction') capAfterWin(context, book.paddleOf(bidderId))
   const event = saleEventOf('sale_made', context, book, purchase, purchase)
   const { quantity } = sold
   publishToSales(

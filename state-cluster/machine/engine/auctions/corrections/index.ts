@@ -21,6 +21,7 @@ declare module '../../../core/domain.ts' {
     readonly WIN_UNDONE: true
     readonly WIN_REPRICED: true
     readonly STANDING_CHANGED: true
+    readonly MAXIMUM_CUT: true
   }
 }
 
@@ -42,6 +43,7 @@ export const bidCorrections: Domain = {
     WIN_UNDONE: { code: 401, ...always },
     WIN_REPRICED: { code: 402, ...always },
     STANDING_CHANGED: { code: 403, ...always },
+    MAXIMUM_CUT: { code: 404, ...always },
   },
   parts: () => ({ bidRemovals: new Removals() }),
   rowKinds: [removalsKind],

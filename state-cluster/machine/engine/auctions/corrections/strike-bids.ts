@@ -12,6 +12,7 @@ import { type Auction, aliasOf, type Bidder, isUnnamed } from '../auction.ts'
 import { softCloseAfterCorrection } from '../lifecycle.ts'
 import { notify, publishPrivate, stamp } from '../publish.ts'
 import { exceedsLimitOnRestore, noteClaims } from '../sales/bidder-checks.ts'
+import { listCaps } from '../sales/limit-cuts.ts'
 import { renameLeader } from '../sales/live/leader-name.ts'
 import { askingBidAt, offeredBuyNow, visibleReserve } from '../visibility.ts'
 import {
@@ -25,9 +26,13 @@ import {
 
 export function listMaximumCuts({ bidders }: Auction): Map<number, MaximumCut> {
   const cuts = new Map<number, MaximumCut>()
-  for (const { id: bidderId, lowered, onLot, withdrawals = [] } of bidders) {
-    for (const cut of [onLot?.capped, lowered])
-      if (cut !== undefined) cuts.set(cut.afterSeq, { bidderId, amount: cut.amount })
+  for (const row of bidders) {
+    const { id: bidderId, lowered = [], withdrawals = [] } = row
+    // If several cuts follow the same event, the lowest counts.
+    const highestFirst = listCaps(row)
+      .concat(lowered)
+      .sort((x, y) => y.amount - x.amount)
+    for (const { afterSeq, amount } of highestFirst) cuts.set(afterSeq, { bidderId, amount })
     // A withdrawal after the same event goes further, so it replaces the lowering.
     for (const seq of withdrawals) cuts.set(seq, { bidderId })
   }

@@ -29,6 +29,7 @@ import { noteClaims } from '../sales/bidder-checks.ts'
 import { editDraftLot, findDraftSale } from '../sales/drafts/draft-lots.ts'
 import { editPrivate, refusePrivate } from '../sales/drafts/private-fields.ts'
 import { tellSale } from '../sales/follow-lot.ts'
+import { capBeforeRise } from '../sales/limit-cuts.ts'
 import { hasWaitingBook, keepBookWaiting } from '../sales/live/book-entries.ts'
 import { placeReachedBids } from '../sales/live/earlier-written-bids.ts'
 import { placeAbsenteeBids } from '../sales/opening-bids.ts'
@@ -152,6 +153,7 @@ export function applyEdit(
     makeRoom(context, auction)
   } else if (plan.fields.includes('closingGroup')) setTurn(state, auction, turnMs)
 
+  capBeforeRise(context, auction, auction.format.priceWithReserve?.(auction) ?? 0)
   reprice(auction, plan)
   publishEdit(context, auction, fields, correction)
   const isReworded = fields.includes('title') || fields.includes('tags')

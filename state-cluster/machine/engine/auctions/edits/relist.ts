@@ -41,7 +41,7 @@ export function relist(context: ApplyContext, withdrawn: Auction, fresh: Auction
   // The new lot is no correction of the old one.
   for (const bidder of auction.bidders) {
     Object.assign(bidder, { binding: undefined, withdrawals: undefined, lowered: undefined })
-    const { capped, ...onLot } = bidder.onLot ?? {}
+    const { capped, earlierCaps: _, ...onLot } = bidder.onLot ?? {}
     if (capped !== undefined) bidder.onLot = onLot
   }
   keepFirstVersion(context, auction)

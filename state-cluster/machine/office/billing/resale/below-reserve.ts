@@ -1,17 +1,29 @@
 /**
- * The read of the lots whose bidding is below their reserve. It gives public prices, and never a maximum.
+ * The read of the lots whose bidding is below their reserve. It gives public prices and written bids, and never a maximum.
  *
  * Source: docs/internals/spec.md RESALE10.
  */
-import { added, count, flag, id, list, message, optional, record } from '../../../../../lib/wire/codec.ts'
+import {
+  added,
+  count,
+  flag,
+  id,
+  list,
+  mark,
+  message,
+  optional,
+  record,
+} from '../../../../../lib/wire/codec.ts'
 import { computeLotTotal } from '../../../../../protocol/auctions/multiplier.ts'
 import type { SaleId, SubjectId } from '../../../../../protocol/ids.ts'
-import type { UnitPrice } from '../../../../../protocol/money.ts'
+import type { Amount, UnitPrice } from '../../../../../protocol/money.ts'
 import { lotOfId } from '../../../../../protocol/sales/lots.ts'
 import type { DomainState } from '../../../core/domain.ts'
 import { listWholeSaleKeys } from '../../../core/keys.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import { type Auction, isUnnamed } from '../../../engine/auctions/auction.ts'
+import { capToLimit, refuseStranger } from '../../../engine/auctions/sales/bidder-checks.ts'
+import { takesAdvanceBids } from '../../../engine/auctions/sales/live/advance-bids.ts'
 import { lotsPerPageMax, ofSale, pageOf } from '../../../engine/auctions/sales/reads.ts'
 import type { Book } from '../book.ts'
 import { disclosure } from '../events.ts'
@@ -31,7 +43,29 @@ const topBid = message('top bid', {
   bidder: optional(message('top bidder', { bidderId: id<SubjectId>(), paddle: optional(count), disclosure })),
   /** The code with which an offer to that bidder at the reserve would be refused, once the lot has ended. */
   offerRefusal: added(id()),
+  /** The most that the book will bid at the call, if that is above the public price. */
+  writtenBid: added(count),
 })
+
+interface BookBid {
+  readonly bidderId: SubjectId
+  readonly amount: Amount
+  readonly order: number
+}
+
+/** The best entry that waits for the call and is above the price, counted as far as its bidder's limit allows at public prices. */
+function findBookBid(state: DomainState, lot: Auction): BookBid | undefined {
+  if (!takesAdvanceBids(state, lot)) return undefined
+
+  const bids = lot.bidders.flatMap(({ id: bidderId, onLot }) => {
+    const { amount, order = 0 } = onLot?.written ?? {}
+    if (amount === undefined || refuseStranger(state, lot, bidderId) !== undefined) return []
+    return { bidderId, amount: capToLimit(state, lot, bidderId, amount), order }
+  })
+  const [best] = bids.sort((x, y) => y.amount - x.amount || x.order - y.order)
+  const least = lot.price === undefined ? lot.terms.openingBid : lot.price + 1
+  return best !== undefined && best.amount >= least ? best : undefined
+}
 
 function isBelowReserve(book: Book, lot: Auction): boolean {
   if (lot.format.name !== 'english' || lot.format.reserveStatus(lot) !== 'not_met') return false
@@ -54,27 +88,34 @@ function previewOffer(
 /** Among a page of a sale's lots, those that have a bid below the reserve and can still be sold. */
 export const belowReserve = readOfGroup({
   code: 275,
-  args: record('below reserve', { saleId: id<SaleId>(), after: optional(id()) }),
+  args: record('below reserve', { saleId: id<SaleId>(), after: optional(id()), withBook: added(mark) }),
   answer: message('below reserve', { lots: list(topBid), next: optional(id()) }),
   scope: ofSale,
   dependsOn: ({ saleId }) => listWholeSaleKeys(saleId),
-  run({ state }, { after, saleId }) {
+  run({ state }, { after, saleId, withBook }) {
     const book = state.books.get(saleId)
     if (book?.sale === undefined) return { lots: [] }
 
     const page = pageOf(state, book.sale, after, lotsPerPageMax)
     const lots = page.lots.flatMap((lot) => {
-      const { highBidder, price } = lot
-      if (highBidder === undefined || price === undefined || !isBelowReserve(book, lot)) return []
+      if (!isBelowReserve(book, lot)) return []
+
+      const { highBidder, terms } = lot
+      const written = withBook && findBookBid(state, lot)
+      if (written === undefined ? highBidder === undefined : written.amount >= (terms.reserve ?? 0)) return []
+
+      const bidderId =
+        highBidder === undefined ? written?.bidderId : isUnnamed(highBidder) ? undefined : highBidder.id
       return {
         lot: lotOfId(lot.id)?.number ?? '',
-        price,
+        price: lot.price ?? terms.openingBid,
         quantity: countLotUnits(book, lot),
-        isSecret: lot.terms.hidesReserve === true && !lot.hasEnded,
-        ...(!isUnnamed(highBidder) && {
-          bidder: { bidderId: highBidder.id, ...holderIn(book, highBidder.id) },
-          ...previewOffer(state, book, lot, highBidder.id),
+        isSecret: terms.hidesReserve === true && !lot.hasEnded,
+        ...(bidderId !== undefined && {
+          bidder: { bidderId, ...holderIn(book, bidderId) },
+          ...previewOffer(state, book, lot, bidderId),
         }),
+        ...(written && { writtenBid: written.amount }),
       }
     })
     return { lots, ...page.next }

@@ -18,6 +18,7 @@ import type { ApplyContext, Rejected, Reply } from '../../../core/domain.ts'
 import { refuse, refuseState } from '../../../core/refuse.ts'
 import type { Auction } from '../../../engine/auctions/auction.ts'
 import { limitOf, publicExposureOf } from '../../../engine/auctions/sales/bidder-checks.ts'
+import { capAfterWin } from '../../../engine/auctions/sales/limit-cuts.ts'
 import { type ActFacts, automatic, findActor, publishStaffAct } from '../../../engine/house/acts.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { declareBookCommand, withStaffBook } from '../book-commands.ts'
@@ -73,6 +74,8 @@ export function applyChanges(
     if (auction !== undefined) withdrawOvertaken(context, book, auction, by)
     return id
   })
+  for (const bidderId of new Set(changes.map((change) => change.bidderId)))
+    capAfterWin(context, book.paddleOf(bidderId))
   return { ok: true, type: 'purchases_changed', voided: changes.map(({ old }) => old.id), created }
 }
 

@@ -291,6 +291,9 @@ it('ADVANCE5: after any bids and corrections, the book changes no standing befor
     for (let step = 0; step < 10; step++) act()
     room.send('open_lot')
     for (let step = 0; step < 6; step++) act()
+
+    // The ledger has the cuts of a spending limit only once the lot has ended.
+    room.send('close_auction')
     room.expectSound()
   }
 })

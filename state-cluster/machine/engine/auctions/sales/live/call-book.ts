@@ -6,15 +6,13 @@
  * read while the lot runs shows whether a maximum was cut.
  * Source: docs/internals/spec.md ADVANCE3, ADVANCE7.
  */
-import { rungAtOrBelow } from '../../../../../../protocol/money.ts'
 import type { ApplyContext, DomainState } from '../../../../core/domain.ts'
 import type { Auction } from '../../auction.ts'
 import { beforeBids } from '../../corrections/standing-bids.ts'
 import { forgetLastRequest } from '../../corrections/strike-bids.ts'
 import { hasBid } from '../../last-bid.ts'
 import type { LotState } from '../../lot-state.ts'
-import { setMaximum } from '../../withdraw-bid.ts'
-import { capToLimit } from '../bidder-checks.ts'
+import { capLeader } from '../limit-cuts.ts'
 import { type AbsenteeBid, arrangeBids, placeAbsenteeBid, tellLeader } from '../opening-bids.ts'
 import { findOwnRow } from '../party.ts'
 
@@ -25,7 +23,7 @@ export function callBook(context: ApplyContext, auction: Auction): void {
   const { left: _, ...lot } = auction.lot as LotState
   auction.lot = lot
 
-  capLeader(state, auction)
+  capLeader(context, auction)
 
   const bids = arrangeBids(context, auction, takeWaitingBids(state, auction), beforeBids(auction))
   for (const { amount, bidder, counted } of bids) {
@@ -40,20 +38,6 @@ export function callBook(context: ApplyContext, auction: Auction): void {
   if (isOnBook) auction.lot = { ...(auction.lot as LotState), source: 'absentee' }
 
   tellLeader(context, auction)
-}
-
-/** The leader may have won other lots since they bid, or their limit may have been lowered. */
-function capLeader(state: DomainState, auction: Auction): void {
-  const { highBidder: leader, price = 0, seq: afterSeq, terms } = auction
-  if (leader === undefined) return
-
-  const allowed = capToLimit(state, auction, leader.id, leader.maxBid)
-  if (allowed >= leader.maxBid || leader.maxBid === price) return
-
-  const isRounded = terms.bidsOnLadder && allowed > price
-  const amount = Math.max(price, isRounded ? rungAtOrBelow(terms.increments, allowed) : allowed)
-  leader.onLot = { ...leader.onLot, capped: { afterSeq, amount } }
-  setMaximum(state, leader, amount)
 }
 
 /** Ends the wait of the book's entries, and returns those that reach the opening bid, in order of entry. */

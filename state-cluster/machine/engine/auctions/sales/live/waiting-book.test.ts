@@ -202,7 +202,8 @@ describe('a spending limit', () => {
         isPublic(event) ? { ...event, secret: undefined } : event.type,
       )
       const dossier = room.state.past.eventsOf('dossier', id).length
-      return { events, dossier, notices: room.outbox().map(({ kind }) => kind) }
+      const toOthers = room.outbox().filter(({ recipient }) => recipient !== 'cy')
+      return { events, dossier, notices: toOthers.map(({ kind }) => kind) }
     })
     expect(cut).toEqual(kept)
   })

@@ -1,0 +1,25 @@
+/** The one way in which a standing maximum falls, by its bidder's wish or by their limit. Source: docs/internals/spec.md LOWER1, PADDLE12. */
+import type { Amount } from '../../../../protocol/money.ts'
+import type { DomainState } from '../../core/domain.ts'
+import type { Bidder } from './auction.ts'
+import { noteClaims } from './sales/bidder-checks.ts'
+import { isBeyond } from './visibility.ts'
+
+/** Lowers the leader's maximum, or a sealed bid, to `maxBid`, which must cover the price. Nothing that other bidders can see changes. */
+export function setMaximum(state: DomainState, bidder: Bidder, maxBid: Amount): void {
+  const { auction } = bidder
+  const { lot } = auction
+  bidder.maxBid = maxBid
+  state.changes.touch(bidder)
+
+  // Retracting the bidder's last bid must not bring back an earlier maximum beyond this one.
+  if (
+    lot?.last?.alias === bidder.alias &&
+    lot.last.maxSeq > 0 &&
+    isBeyond(auction, lot.last.maxBid, maxBid)
+  ) {
+    auction.lot = { ...lot, last: { ...lot.last, maxBid } }
+    state.changes.touchQuietly(auction)
+  }
+  noteClaims(state, auction, bidder)
+}
