@@ -16,3 +16,9 @@ export const isAbsenteeBid = (
   lot: Lot,
   you: { readonly status: string; readonly maxBid?: number | undefined },
 ): boolean => lot.status === 'scheduled' && you.status === 'none' && you.maxBid !== undefined
+
+/** Whether a bidder's written bid may still take the lead at the call, so that nothing should ask them to bid again. */
+export const hasBookAbovePrice = (
+  lot: Lot & { readonly price?: number | null },
+  you: { readonly writtenBid?: number | undefined },
+): boolean => takesAdvanceBids(lot) && (you.writtenBid ?? 0) > (lot.price ?? 0)

@@ -54,11 +54,11 @@ export const standing = z.strictObject({
   capped: z
     .literal(true)
     .exactOptional()
-    .describe("When the lot was called, the bidder's spending limit cut their maximum to `maxBid`"),
+    .describe("The bidder's spending limit cut their maximum to `maxBid`"),
   writtenBid: unitPrice
     .exactOptional()
     .describe(
-      "A written or cover bid that staff entered for the bidder, until the lot opens. Only in the bidder's own list, board and export",
+      'A written or cover bid that staff entered for the bidder, until the lot opens. Not in the response to a bid',
     ),
   corrected: z
     .strictObject({

@@ -45,6 +45,8 @@ export interface MessageRule {
   readonly queue: 'mail' | 'billing' | 'outbid' | 'matches' | 'warning'
   /** The person's page lists it, with its fate. */
   readonly isRecorded: boolean
+  /** It says something about a hidden maximum, so the person's page does not list it even if it was dropped. */
+  readonly isSecret?: true
 }
 
 /** The reader chooses these lots, so their reminders must not crowd out the invoice that follows. */
@@ -237,6 +239,7 @@ const rules = {
   WIN_UNDONE: { ...standingNotice, pushesStanding: 'always' },
   WIN_REPRICED: { ...standingNotice, topic: 'other', pushesStanding: 'always' },
   BIDS_REMOVED: standingNotice,
+  MAXIMUM_CUT: { ...detailsNotice, isSecret: true },
   LOT_CORRECTED: { ...detailsNotice, invitesBid: 'unless_correcting' },
   CONDITIONS_CORRECTED: detailsNotice,
   LOT_WITHDRAWN: standingNotice,

@@ -3,6 +3,7 @@
  *
  * Source: docs/internals/spec.md PUSH4, NOTICE6, MATCH2.
  */
+import { hasBookAbovePrice } from '../../protocol/auctions/advance-bids.ts'
 import { isStillToSell, isStillTrue, needsCorrection } from '../../protocol/auctions/last-word.ts'
 import type { NotificationData, PushNote } from '../../protocol/auctions/notifications.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
@@ -76,10 +77,12 @@ export async function sendIfNews(
   ])
   if (own === undefined || !isStillTrue(says, own)) return obsolete
 
+  const needsNoBid = says.told === 'outbid' && hasBookAbovePrice(own.auction, own.you)
+  const isNews = !onlyCorrects && !needsNoBid
+
   // A subscription that came with the buyer's registration has no history.
   const subscription = buyer?.endpoints?.find(({ url }) => url === address)
-  if (subscription === undefined)
-    return buyer?.endpoint === address && !onlyCorrects ? await send() : obsolete
+  if (subscription === undefined) return buyer?.endpoint === address && isNews ? await send() : obsolete
 
   const last = subscription.pushed?.find(({ auctionId }) => auctionId === auction.id)
   const remember = () => buyers.notePush?.(recipient, subscription.id, { ...says, auctionId: auction.id })
@@ -91,7 +94,7 @@ export async function sendIfNews(
     if (result.ok) await remember()
     return result
   }
-  if (onlyCorrects) return obsolete
+  if (!isNews) return obsolete
 
   // Other news counts before it leaves, because it may arrive even if the response is lost.
   if (last?.told !== says.told) await remember()

@@ -153,7 +153,15 @@ export class OwnLots {
       void this.#client.live.sync()
     else if (outcome.seq >= known.seq) {
       const { askingBid, price, seq, you } = outcome
-      this.#set({ ...known, askingBid, price, seq, you })
+      // The response to a bid leaves out the written bid.
+      const { writtenBid } = known.you ?? {}
+      this.#set({
+        ...known,
+        askingBid,
+        price,
+        seq,
+        you: writtenBid === undefined ? you : { ...you, writtenBid },
+      })
     }
   }
 }

@@ -80,7 +80,8 @@ export class OwnStanding {
     this.needsRead ||= isSecret || known?.corrected !== undefined
     const bids = isSecret && hasStake(you) && known?.bids
     const lowered = known?.hasLowered && { hasLowered: known.hasLowered }
-    this.onRead({ ...you, ...(bids && { bids }), ...lowered, ...pickRank(known, you) }, seq, view)
+    const written = known?.writtenBid !== undefined && { writtenBid: known.writtenBid }
+    this.onRead({ ...you, ...(bids && { bids }), ...lowered, ...written, ...pickRank(known, you) }, seq, view)
   }
 
   onPrivate(event: PrivateEventFrame, view: AuctionView | undefined): void {

@@ -87,9 +87,9 @@ const takesTap = (lot: AuctionView): boolean =>
   isBiddingOpen(lot) && !isSecret(lot) && lot.schedule === undefined
 
 const invitesBid = (lot: AuctionView): boolean =>
-  takesTap(lot) && (lot.you?.status === 'outbid' || isOnlyWatched(lot))
+  takesTap(lot) && (markOf(lot).status === 'outbid' || isOnlyWatched(lot))
 
-/** A lot's watch does not know of a written bid. Only the list of the reader's bids does. */
+/** Fallback for release 0.13.0: its servers give a written bid only in the list of the reader's bids, and not to a lot's watch. */
 function addWrittenBid(lot: AuctionView, listed: AuctionView): AuctionView {
   const writtenBid = listed.you?.writtenBid
   if (writtenBid === undefined || lot.status !== 'scheduled') return lot

@@ -306,6 +306,13 @@ describe('how the reader stands, in a line', () => {
     expect(standingOf({ ...emptyLot, auction: lot }, 'May 4')?.text).toMatch(/^Live bidding starts May 4\./)
   })
 
+  it('asks nobody to bid again whose written bid is above the price', () => {
+    const lot = view({ status: 'scheduled', live: true, showsAdvanceBids: true, price: 16_000 })
+    const you = { status: 'outbid', maxBid: 15_000 } as const
+    expect(titleOf(lot, { ...you, writtenBid: 50_000 })?.title).toBe('Your written bid waits for the call')
+    expect(titleOf(lot, { ...you, writtenBid: 16_000 })?.title).toBe('You have been outbid')
+  })
+
   it('says what would be enough, and why leading may not be', () => {
     expect(titleOf(view({ askingBid: 2_050 }), { status: 'outbid' })?.text).toMatch(/20[.,]50/)
     expect(titleOf(view({ reserve: 'not_met' }), { status: 'winning' })?.text).toContain(

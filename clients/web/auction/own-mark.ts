@@ -1,5 +1,6 @@
 /** Pure functions that give the reader's standing in each auction of a list. */
 
+import { hasBookAbovePrice } from '../../../protocol/auctions/advance-bids.ts'
 import type { AuctionView, LotOutcome } from '../../../protocol/auctions/auction-view.ts'
 import { findOutcome } from '../../../protocol/auctions/lot-outcome.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
@@ -29,8 +30,10 @@ const noMark: OwnMark = { status: 'none' }
 export type OwnMarks = ReadonlyMap<AuctionId, OwnMark>
 
 /** Returns the mark for the standing that the server reported. A sealed, absentee or written bid has no standing yet. */
-export function markOf({ you }: AuctionView): OwnMark {
+export function markOf(lot: AuctionView): OwnMark {
+  const { you } = lot
   if (you === undefined) return noMark
+  if (you.status === 'outbid' && hasBookAbovePrice(lot, you)) return { status: 'bid' }
   return you.status === 'none' && (you.maxBid ?? you.commitment ?? you.bids ?? you.writtenBid) !== undefined
     ? { status: 'bid' }
     : you

@@ -4,6 +4,7 @@
  * The line is a pure function of the state. The session's watch decides the standing and the outcome, and this
  * file only puts them into words.
  */
+import { hasBookAbovePrice } from '../../../protocol/auctions/advance-bids.ts'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { bidMoney } from '../base/bid-money.ts'
@@ -76,6 +77,12 @@ export function standingOf(state: LotState, callTime?: string): StandingLine | u
       if (auction.showsAdvanceBids) {
         const when = callTime ? t`Live bidding starts ${callTime}.` : ''
         const later = `${when} ${t`The room and written bids compete when the lot is called.`}`.trim()
+        if (you.status !== 'winning' && you.writtenBid !== undefined && hasBookAbovePrice(auction, you))
+          return {
+            tone: 'plain',
+            title: t`Your written bid waits for the call`,
+            text: `${t`You have left a bid of ${amount(you.writtenBid)} with our staff.`} ${later}`,
+          }
         if (you.status === 'outbid') return outbid
         return you.status === 'winning'
           ? { tone: 'good', title: t`You lead so far`, text: `${later} ${lead}` }

@@ -921,6 +921,8 @@ export const spanish: Readonly<Record<string, string>> = {
     'La sala y las pujas por escrito compiten cuando sale el lote.',
   'Bids go in steps. Choose {0}.': 'Las pujas van por tramos. Elige {0}.',
   ' or ': ' o ',
+  'Your written bid waits for the call': 'Tu puja por escrito espera a que salga el lote',
+  'You have left a bid of {0} with our staff.': 'Has encargado a nuestro personal una puja de {0}.',
   ' Your spending limit lowered it.': ' Tu límite de gasto ha reducido ese importe.',
   'Open for advance bids': 'Se admiten pujas anticipadas',
   'You lead so far': 'Por ahora vas ganando',

@@ -3,7 +3,7 @@
  */
 
 import { signal } from '@preact/signals'
-import { isBiddingOpen } from '../../../protocol/auctions/advance-bids.ts'
+import { hasBookAbovePrice, isBiddingOpen } from '../../../protocol/auctions/advance-bids.ts'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
@@ -43,7 +43,7 @@ function toCorrections(auction: AuctionView): readonly BidNotice[] {
 
 function toNotices(auction: AuctionView): readonly BidNotice[] {
   const { id, status, you } = auction
-  if (isBiddingOpen(auction) && you?.status === 'outbid')
+  if (isBiddingOpen(auction) && you?.status === 'outbid' && !hasBookAbovePrice(auction, you))
     return [{ kind: 'outbid', auction, key: `${id}/${you.maxBid}` }]
   return status === 'sold' && you?.status === 'won' ? [{ kind: 'won', auction, key: `${id}/won` }] : []
 }

@@ -24,6 +24,7 @@ const words: Readonly<Record<MailKind | typeof signInCodeKind, string>> = {
   WIN_UNDONE: t`Correction notice`,
   WIN_REPRICED: t`Correction notice`,
   BIDS_REMOVED: t`Correction notice`,
+  MAXIMUM_CUT: t`Correction notice`,
   LOT_CORRECTED: t`Correction notice`,
   CONDITIONS_CORRECTED: t`Correction notice`,
   LOT_WITHDRAWN: t`Correction notice`,

@@ -29,6 +29,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'A bidder without a paddle': 'Un postor sin paleta',
   'Price for each of the {0}': 'Precio de cada una de las {0} unidades',
   'Top bid: {0}': 'Mejor puja: {0}',
+  '{0} on the book': '{0} por escrito',
   'Top bid': 'Mejor puja',
   'Top bidder': 'Mejor postor',
   'The quantity was corrected from {0} to {1}. The title and description are copied as they are, so edit the new lot if they name it.':

@@ -155,7 +155,14 @@ export type SecondChanceBody = z.infer<typeof secondChanceBody>
 
 const belowReserveLot = z.strictObject({
   lot: z.string(),
-  price: unitPrice.describe("The lot's public price for one unit, which may be below the bidder's maximum"),
+  price: unitPrice.describe(
+    "The lot's public price for one unit, which may be below the bidder's maximum. The opening bid if only the book has a bid",
+  ),
+  writtenBid: unitPrice
+    .exactOptional()
+    .describe(
+      'Before the call: the most that the book will bid, if that is above the public price. Needs `desk.read`',
+    ),
   quantity: count,
   bidderId: subjectId.exactOptional().describe('Absent for a bid from the room without a paddle'),
   paddle: count.exactOptional(),

@@ -20,20 +20,22 @@ export async function listBelowReserve(
   const saleId = book.id as SaleId
   const staff = identityOf(call)
   const seesReserves = may(staff, 'reserves.read', book)
+  const query = { saleId, ...(may(staff, 'desk.read', book) && { withBook: true as const }) }
 
   const pages = await readPages(async (after?: string) => {
-    const page = await cluster.read(reads.belowReserve, { saleId, ...(after && { after }) })
+    const page = await cluster.read(reads.belowReserve, { ...query, ...(after && { after }) })
     const shown = page.lots.filter(({ isSecret }) => !isSecret || seesReserves)
     const bidders = shown.flatMap(({ bidder }) => bidder ?? [])
     const holders = await readPaddleHolders({ cluster, orderDesk }, staff, saleId, bidders)
 
-    const lots = shown.map(({ bidder, lot, offerRefusal, price, quantity }): BelowReserveLot => {
-      if (bidder === undefined) return { lot, price, quantity }
+    const lots = shown.map(({ bidder, lot, offerRefusal, price, quantity, writtenBid }): BelowReserveLot => {
+      const bids = { lot, price, quantity, ...(writtenBid !== undefined && { writtenBid }) }
+      if (bidder === undefined) return bids
       const { disclosure: _, ...holder } = bidder
       const contact = pickContact(holders.get(bidder.bidderId))
       // `over_limit` compares the reserve with a limit that staff can set, so it would reveal the reserve.
       const preview = seesReserves && offerRefusal !== undefined && { offerRefusal }
-      return { lot, price, quantity, ...holder, ...contact, ...preview }
+      return { ...bids, ...holder, ...contact, ...preview }
     })
     return { ...page, lots }
   })

@@ -115,6 +115,43 @@ test('ADVANCE2: a bidder who is outbid before the call gets an e-mail, which sho
   expect(await send(`GET /sales/${id}/progress`)).toMatchObject({ raised: 0 })
 })
 
+test('ADVANCE8: a bidder is asked to bid again only once the price has reached their written bid', async () => {
+  const id = await createSale({ showsAdvanceBids: true })
+  const cy = await addGuest(id)
+  const ann = await addGuest(id)
+  const bob = await addGuest(id)
+  await cy.bid(1, 15_000)
+  await send(`POST /auctions/${id}:1/written-bid`, { paddle: 1, amount: 50_000 })
+  await ann.bid(1, 90_000)
+  await bob.bid(1, 20_000)
+  await bob.next(/^You have been outbid/)
+
+  const findPush = (): Json => pushes.find(({ push, recipient }) => push?.says?.told === 'outbid' && recipient === cy.id)
+  await until('the push message is published', () => findPush() !== undefined)
+  const buyers = buyersIn(house.cluster)
+  const buyer = await buyers.find(cy.id)
+  const address = buyer?.endpoints?.[0]?.url ?? expect.fail('Cy has a subscription')
+  expect(await sendIfNews(buyers, address, findPush(), () => expect.fail('it was sent'))).toMatchObject({
+    failure: 'obsolete',
+  })
+
+  await bob.bid(1, 60_000)
+  expect((await cy.next(/^You have been outbid/)).text).toContain('Current bid: $650.00')
+  expect(cy.countMail()).toBe(1)
+})
+
+test("PADDLE12: a bidder is mailed when a win cuts their maximum, and the staff's list of messages leaves that out", async () => {
+  const id = await createSale({ showsAdvanceBids: true, limit: 100_000 })
+  const cy = await addGuest(id)
+  await cy.bid(2, 90_000)
+  await send(`POST /auctions/${id}:1/open`)
+  await send(`POST /auctions/${id}:1/floor-bid`, { paddle: 1, amount: 80_000 })
+  await send(`POST /auctions/${id}:1/hammer`, { unlessReconnecting: false })
+
+  expect((await cy.next(/^Your spending limit lowered your bid/)).text).toContain('counts up to $200.00')
+  expect(JSON.stringify(await send(`GET /people/${cy.id}/messages`))).not.toContain('MAXIMUM_CUT')
+})
+
 test('ADVANCE1: a copy of the sale shows advance bids too, and has none of the old ones', async () => {
   const id = await createSale({ showsAdvanceBids: true })
   await (await addGuest(id)).bid(1, 40_000)

@@ -8,7 +8,7 @@
 import type { Permission } from '../../../protocol/http/permissions.ts'
 import { type AuctionId, isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
 import type { MailStatus } from '../../../protocol/office/mail.ts'
-import { isMailKind } from '../../../protocol/office/mail-kinds.ts'
+import { isMailKind, messageRules } from '../../../protocol/office/mail-kinds.ts'
 import type { PersonMessage } from '../../../protocol/office/person-overview.ts'
 import { type Cluster, type MessageRecord, type PersonView, reads } from '../../../state-cluster/index.ts'
 import { may, seesAllPayers } from '../../engine/access/policy.ts'
@@ -123,7 +123,8 @@ async function listDrops(
 
   const found: PersonMessage[] = []
   for (const { about = '', atMs: at, fate: status, isText, kind } of records) {
-    if (!isMailKind(kind) || (status !== 'seller_not_chosen' && status !== 'seller_limit')) continue
+    if (!isMailKind(kind) || messageRules[kind].isSecret) continue
+    if (status !== 'seller_not_chosen' && status !== 'seller_limit') continue
     const bookId = findHomeId(about)
     const title = await readTitle(cluster, bookId)
     found.push({ kind, at, bookId, ...(title && { title }), ...(isText && { byText: isText }), status })

@@ -3,10 +3,11 @@
  * true is dropped, and one message covers all of a person's outbid or closing lots.
  */
 
-import { takesAdvanceBids } from '../../../protocol/auctions/advance-bids.ts'
+import { hasBookAbovePrice, takesAdvanceBids } from '../../../protocol/auctions/advance-bids.ts'
 import { findStanding, isStillTrue, needsCorrection } from '../../../protocol/auctions/last-word.ts'
 import { findOutcome } from '../../../protocol/auctions/lot-outcome.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
+import type { UnitPrice } from '../../../protocol/money.ts'
 import type { NextStep } from '../../../protocol/office/billing/next-step.ts'
 import type { NewClose } from '../../../protocol/office/mail.ts'
 import { lotsRememberedByMail, type MailNotice } from '../../../protocol/office/mail.ts'
@@ -45,6 +46,7 @@ export type News =
   | { readonly kind: 'NEW_CLOSE'; readonly close: NewClose }
   | { readonly kind: 'PADDLE_SHARED'; readonly sale: Sale; readonly partners: readonly string[] }
   | { readonly kind: 'COLLECTION_CHANGED'; readonly sale: Sale; readonly place: string | undefined }
+  | { readonly kind: 'MAXIMUM_CUT'; readonly lot: Lot; readonly maxBid: UnitPrice }
   | { readonly kind: 'LOT_CORRECTED'; readonly own: OwnBid; readonly isBlocked: boolean }
   | { readonly kind: 'CONDITIONS_CORRECTED' | 'SALE_RESCHEDULED' | 'PADDLE_SWAPPED'; readonly sale: Sale }
 
@@ -60,6 +62,7 @@ export type Finding =
 export async function findNews(source: MailSource, notice: MailNotice, nowMs: number): Promise<Finding> {
   const { kind, about, recipient } = notice
   if (kind === 'OUTBID') return await findOutbid(source, notice, nowMs)
+  if (kind === 'MAXIMUM_CUT') return await findCut(source, notice)
   if (kind === 'CLOSING_SOON') return await findClosingNews(source, notice, nowMs)
   if (isCallNotice(kind)) return await findCallNews(source, notice)
   if (kind === 'NEW_MATCHES' || kind === 'MATCHES_CORRECTED')
@@ -92,6 +95,18 @@ export async function findNews(source: MailSource, notice: MailNotice, nowMs: nu
     return { news: { kind, own, isBlocked: await source.isBlocked(recipient, about) } }
   }
   return await findSaleNews(source, notice)
+}
+
+/** A cut is no news once the reader has won the lot or raised the maximum again, and a called lot is sold before anybody could read it. */
+async function findCut(source: MailSource, { about, recipient }: MailNotice): Promise<Finding> {
+  const own = await source.readOwnBid(about as AuctionId, recipient)
+  if (own === undefined) return undefined
+
+  const { auction: lot, you } = own
+  const isCalled = lot.live && !takesAdvanceBids(lot)
+  if (!you.isCapped || you.maxBid === undefined || isCalled) return undefined
+  if (you.status === 'won' || lot.status === 'cancelled') return undefined
+  return { news: { kind: 'MAXIMUM_CUT', lot, maxBid: you.maxBid } }
 }
 
 async function findNewClose(
@@ -144,13 +159,15 @@ async function addsCharges(
 }
 
 /**
- * An auctioneer sells a called lot before anybody could read "outbid", and a blocked bidder cannot bid again. In both cases,
- * the bidder gets that message only if it corrects an earlier message.
+ * An auctioneer sells a called lot before anybody could read "outbid", a blocked bidder cannot bid again, and a bidder whose
+ * written bid is above the price need not. In these cases, the bidder gets that message only if it corrects an earlier message.
  */
 function isOutbidNews(own: OwnBid, { standings }: MailHistory, isBlocked: boolean): boolean {
-  if (!isBlocked && (!own.auction.live || takesAdvanceBids(own.auction))) return true
+  const { auction: lot, you } = own
+  const isCalled = lot.live && !takesAdvanceBids(lot)
+  if (!isBlocked && !isCalled && !hasBookAbovePrice(lot, you)) return true
 
-  const last = standings?.find(({ auctionId }) => auctionId === own.auction.id)
+  const last = standings?.find(({ auctionId }) => auctionId === lot.id)
   return last !== undefined && needsCorrection(last, own)
 }
 

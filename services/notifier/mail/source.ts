@@ -80,6 +80,8 @@ export interface OwnBid {
   readonly you: {
     readonly status: string
     readonly maxBid?: UnitPrice
+    readonly isCapped?: true
+    readonly writtenBid?: UnitPrice
     readonly held?: { readonly quantity: number; readonly total: number }
     readonly corrected?: { readonly version?: number; readonly mayWithdraw?: true; readonly isVoid?: true }
   }

@@ -103,6 +103,9 @@ const english = {
   readRemoved:
     'The organisers removed bids of yours from this lot. Please contact them if you did not expect this.',
   stillOpen: 'Bidding on this lot has not ended. Its page shows where you stand.',
+  cut: (lot: string) => `Your spending limit lowered your bid: ${lot}`,
+  readCut: (amount: string) =>
+    `Your spending limit for this sale no longer covers your bid, together with the lots that you have won or lead. Your bid on this lot now counts up to ${amount}. The organisers can raise your limit.`,
   leading: (lot: string) => `You are in the lead again: ${lot}`,
   readLeading:
     'The organisers have corrected the bids on this lot, and your bid leads again. If nobody beats it, you may win the lot. Please disregard any earlier message that said you had been outbid.',
@@ -213,6 +216,9 @@ const spanish: typeof english = {
   readRemoved:
     'La organización ha anulado pujas tuyas en este lote. Ponte en contacto con ella si no lo esperabas.',
   stillOpen: 'Las pujas por este lote no han terminado. Su página muestra tu situación.',
+  cut: (lot) => `Tu límite de gasto ha reducido tu puja: ${lot}`,
+  readCut: (amount) =>
+    `Tu límite de gasto en esta subasta ya no cubre tu puja junto con los lotes que has ganado o en los que vas ganando. Tu puja por este lote cuenta ahora hasta ${amount}. La organización puede aumentar tu límite.`,
   leading: (lot) => `Vuelves a ir ganando: ${lot}`,
   readLeading:
     'La organización ha corregido las pujas de este lote y la tuya vuelve a ser la mejor. Si nadie la supera, puedes ganar el lote. Ignora cualquier mensaje anterior que dijera que la habían superado.',
@@ -444,6 +450,10 @@ function writeAboutLots(
     }
   }
 
+  if (news.kind === 'MAXIMUM_CUT') {
+    const { lot, maxBid } = news
+    return about(lot, words.cut, [words.readCut(formatBid(maxBid, lot, language)), listLot(lot, [])])
+  }
   if (news.kind === 'LOT_CORRECTED') {
     const { auction: lot, you } = news.own
     const reason = lot.corrections?.at(-1)?.reason

@@ -96,6 +96,14 @@ function matchLot(search: string, register: Register): (lot: UnsoldLot) => boole
   }
 }
 
+function describeTopBid({ top, view }: UnsoldLot): string {
+  const bids = [
+    view.price !== null && unitMoney(view.price, view),
+    top?.writtenBid !== undefined && t`${unitMoney(top.writtenBid, view)} on the book`,
+  ]
+  return bids.filter(Boolean).join(' · ')
+}
+
 function UnsoldLots({ lots, ...props }: UnsoldProps & { readonly lots: readonly UnsoldLot[] }): JSX.Element {
   const { catalogue, isBelowReserveOnly, offers, search } = props
   const { sale } = catalogue
@@ -152,7 +160,7 @@ function UnsoldLots({ lots, ...props }: UnsoldProps & { readonly lots: readonly 
             'note',
             'labelled',
           ],
-          [t`Top bid`, ({ view }) => view.price !== null && unitMoney(view.price, view), 'figure'],
+          [t`Top bid`, describeTopBid, 'figure'],
           [
             t`Reserve`,
             ({ terms }) => terms.reserve !== undefined && unitMoney(terms.reserve, terms),
