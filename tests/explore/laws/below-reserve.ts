@@ -11,13 +11,20 @@ const isUndecided = ({ status }: Json): boolean => ['scheduled', 'open', 'paused
 
 const hasLowBid = ({ price, reserve }: Json): boolean => reserve === 'not_met' && price !== null
 
+/** Whether the lot waits for its call with an entry in the book that reaches the reserve. */
+async function hasCoveringBook({ stage }: Scene, { id, status }: Json): Promise<boolean> {
+  if (status !== 'scheduled') return false
+  const { reserve, writtenBids } = (await stage.deployment.read(`/auctions/${id}/desk`)).body
+  return writtenBids.some(({ amount }: Json) => amount >= reserve)
+}
+
 function* checkListed(scene: Scene, sale: SaleView, entry: Json): Generator<Verdict> {
   const id = `${sale.id}:${entry.lot}`
   const lot = sale.lots.find((one) => one.id === id) ?? {}
   const isSold = sale.purchases.some((one) => one.auctionId === id && isLive(one) && one.via !== 'second_one')
   yield check(
     'a lot that is listed below its reserve can still be sold',
-    hasLowBid(lot) &&
+    (hasLowBid(lot) || (lot.price === null && entry.writtenBid !== undefined)) &&
       (isUndecided(lot) || lot.status === 'passed') &&
       !isSold &&
       lot.relistedAs === undefined,
@@ -31,7 +38,7 @@ function* checkListed(scene: Scene, sale: SaleView, entry: Json): Generator<Verd
     hasHigherMaximum
       ? 'the list of lots below their reserves reveals no maximum'
       : 'the list of lots below their reserves has the public price',
-    entry.price === lot.price,
+    entry.price === (lot.price ?? lot.openingBid),
     `${id} stands at ${lot.price}, and is listed at ${entry.price}`,
   )
 }
@@ -52,7 +59,8 @@ export async function* belowReserveIsTrue(scene: Scene): AsyncGenerator<Verdict>
     for (const lot of sale.lots.filter((one) => hasLowBid(one) && (isUndecided(one) || isJustPassed(one))))
       yield check(
         'a lot whose top bid is below its reserve is listed',
-        listed.some((entry: Json) => `${sale.id}:${entry.lot}` === lot.id),
+        listed.some((entry: Json) => `${sale.id}:${entry.lot}` === lot.id) ||
+          (await hasCoveringBook(scene, lot)),
         `${lot.id} is ${lot.status} at ${lot.price}, and is missing`,
       )
   }

@@ -84,10 +84,16 @@ function* readCloseClaims({ text }: ReceivedMail, then: View): Generator<Claim> 
   }
 }
 
+/** A section's summary has no link to its sale, but no two stories share a lot's title. */
+function findSaleOfSection({ text }: ReceivedMail, { realSales }: View): string {
+  const isNamed = ({ section, title }: Json): boolean => section !== undefined && text.includes(title)
+  return realSales.find(({ lots }) => lots.some(isNamed))?.id ?? ''
+}
+
 /** Each line of a winner's summary is the last word about its lot. */
 function* readSummaryClaims(mail: ReceivedMail, then: View): Generator<Claim> {
-  if (!isMail(mail, 'summary')) return
-  const [saleId = ''] = listLinkedIds(mail.text, phrases.saleLink)
+  if (!isMail(mail, 'summary', 'sectionSummary')) return
+  const [saleId = findSaleOfSection(mail, then)] = listLinkedIds(mail.text, phrases.saleLink)
   if (then.findSale(saleId) === undefined) return
   for (const [, number, price] of findAll(mail.text, phrases.summaryLine)) {
     const lotId = `${saleId}:${number}`

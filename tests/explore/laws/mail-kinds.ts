@@ -34,7 +34,9 @@ const { balance, close, invoiceLink, lotLink, payment, price, received, saleLink
 const kinds = {
   win: { subject: /^(You won|Correction: your winning bid)/, states: [lotLink, price] },
   summary: { subject: /^You won/, states: [saleLink, summaryLine] },
+  sectionSummary: { subject: /^You won/, states: [/The section “.*” has closed/, summaryLine] },
   outbid: { subject: /^You have been outbid/, states: [lotLink] },
+  cut: { subject: /^Your spending limit lowered your bid/, states: [lotLink] },
   noWin: {
     subject:
       /not the buyer of|^Bidding is open again|^You did not win|in the lead again|^Withdrawn from sale/,

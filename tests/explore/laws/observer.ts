@@ -24,6 +24,7 @@ import type { Episode, Scene } from './episode.ts'
 import { lotLeavesOnce } from './handovers.ts'
 import { noticesAreTrue } from './interests.ts'
 import { LastWords, lastWordIsTrue } from './last-word.ts'
+import { limitsHold } from './limits.ts'
 import { mailIsRecognised } from './mail-kinds.ts'
 import { mailedLinksWork } from './mailed-links.ts'
 import { booksMatchWorld, moneyKeepsOrigin, paidMeansPaid } from './money.ts'
@@ -84,6 +85,7 @@ const laws: Readonly<Record<number, readonly [name: string, ...Check[]]>> = {
     noticesAreTrue,
     amountsAreTrue,
     outcomesAreTrue,
+    limitsHold,
     belowReserveIsTrue,
     bookIsKept,
     adviceSettles,

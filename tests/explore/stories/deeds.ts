@@ -6,6 +6,7 @@ import { consignorPlays, reopeningPlays } from './afterthought-deeds.ts'
 import { biddingPlays } from './bidding-deeds.ts'
 import { bookPlays } from './book-deeds.ts'
 import { interestPlays } from './interest-deeds.ts'
+import { limitPlays } from './limit-deeds.ts'
 import { moneyPlays } from './money-deeds.ts'
 import type { Deed } from './moves.ts'
 import { offerPlays } from './offer-deeds.ts'
@@ -21,6 +22,7 @@ const answerToCodeRequest = /^\d{6,8}$|not confirmed for signing in|no está con
 const plays: Readonly<Record<Deed, Play>> = {
   ...biddingPlays,
   ...bookPlays,
+  ...limitPlays,
   ...consignorPlays,
   ...interestPlays,
   ...moneyPlays,

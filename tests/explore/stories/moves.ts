@@ -24,6 +24,7 @@ export const deeds = {
   missReserve: 'bidding',
   bidForUnits: 'bidding',
   sellToPaddle: 'bidding',
+  bidInBothSections: 'bidding',
   fillBook: 'bidding',
   withdrawFromBook: 'bidding',
   handOutNumbers: 'bidding',

@@ -1,6 +1,7 @@
 /** Stories that are written down, because chance would seldom tell them. */
 import { bookRules } from '../laws/book.ts'
 import { interestRules } from '../laws/interests.ts'
+import { limitRules } from '../laws/limits.ts'
 import { addresses, isForStaff } from '../pages/addresses.ts'
 import type { Mishap } from '../pages/network.ts'
 import type { Move, Reader } from './moves.ts'
@@ -199,6 +200,13 @@ const waitingBook = writeStory([
   { name: 'callFromBook' },
 ]).map((move) => ({ ...move, sale: 'spring', showsAdvanceBids: true }))
 
+/** Ann's limit covers her written bid or her maximum at a silent table, but not both. */
+export const limitOverSections = {
+  title: 'one limit in a live and a silent section',
+  moves: writeStory([{ name: 'bidInBothSections', sale: 'spring', showsAdvanceBids: true }]),
+  rules: [limitRules.total],
+}
+
 /** Both of Ann's records hear of the gala's tag, and the merged one not of its new title, which is Bob's first match. Then the fair changes. */
 const noticesOfMatches = writeStory([
   { name: 'turnOnPush' },
@@ -299,6 +307,7 @@ export const savedStories: readonly SavedStory[] = [
     rules: ['the open page #/sale/ID equals a fresh one'],
   },
   { title: 'written bids beside advance bids', moves: waitingBook, rules: Object.values(bookRules) },
+  limitOverSections,
   { title: 'notices of matching lots', moves: noticesOfMatches, rules: Object.values(interestRules) },
   {
     title: 'push for an auction of several units',
