@@ -126,12 +126,15 @@ test('ADVANCE8: a bidder is asked to bid again only once the price has reached t
   await bob.bid(1, 20_000)
   await bob.next(/^You have been outbid/)
 
-  const findPush = (): Json => pushes.find(({ push, recipient }) => push?.says?.told === 'outbid' && recipient === cy.id)
+  const findPush = (): Json | undefined =>
+    pushes.find(({ push, recipient }) => push?.says?.told === 'outbid' && recipient === cy.id)
   await until('the push message is published', () => findPush() !== undefined)
   const buyers = buyersIn(house.cluster)
   const buyer = await buyers.find(cy.id)
   const address = buyer?.endpoints?.[0]?.url ?? expect.fail('Cy has a subscription')
-  expect(await sendIfNews(buyers, address, findPush(), () => expect.fail('it was sent'))).toMatchObject({
+  expect(
+    await sendIfNews(buyers, address, findPush() as Json, () => expect.fail('it was sent')),
+  ).toMatchObject({
     failure: 'obsolete',
   })
 
