@@ -1667,6 +1667,7 @@ ListUnderbidsResponse = TypedDict("ListUnderbidsResponse", {
 _BelowReserveBody_lots = TypedDict("_BelowReserveBody_lots", {
     "lot": str,
     "price": int,
+    "writtenBid": NotRequired[int],
     "quantity": int,
     "bidderId": NotRequired[str],
     "paddle": NotRequired[int],
@@ -3214,7 +3215,7 @@ ShowPersonResponse = TypedDict("ShowPersonResponse", {
 })
 
 _ListPersonMessagesResponse_messages = TypedDict("_ListPersonMessagesResponse_messages", {
-    "kind": Literal['INVITATION', 'PADDLE_APPROVED', 'OUTBID', 'CLOSING_SOON', 'SALE_STARTED', 'LOT_COMING_UP', 'NEW_MATCHES', 'MATCHES_CORRECTED', 'WON_AUCTION', 'WIN_UNDONE', 'WIN_REPRICED', 'BIDS_REMOVED', 'LOT_CORRECTED', 'CONDITIONS_CORRECTED', 'LOT_WITHDRAWN', 'LOT_REOPENED', 'STANDING_CHANGED', 'SALE_RESCHEDULED', 'COLLECTION_CHANGED', 'PADDLE_SHARED', 'PADDLE_UNSHARED', 'PADDLE_SWAPPED', 'ACCOUNT_WARNING', 'INVOICE', 'OFFER', 'STATEMENT', 'RECEIPT', 'REMINDER', 'THANKS', 'DONOR_THANKS', 'ANNOUNCEMENT', 'SECTION_WON'],
+    "kind": Literal['INVITATION', 'PADDLE_APPROVED', 'OUTBID', 'CLOSING_SOON', 'SALE_STARTED', 'LOT_COMING_UP', 'NEW_MATCHES', 'MATCHES_CORRECTED', 'WON_AUCTION', 'WIN_UNDONE', 'WIN_REPRICED', 'BIDS_REMOVED', 'MAXIMUM_CUT', 'LOT_CORRECTED', 'CONDITIONS_CORRECTED', 'LOT_WITHDRAWN', 'LOT_REOPENED', 'STANDING_CHANGED', 'SALE_RESCHEDULED', 'COLLECTION_CHANGED', 'PADDLE_SHARED', 'PADDLE_UNSHARED', 'PADDLE_SWAPPED', 'ACCOUNT_WARNING', 'INVOICE', 'OFFER', 'STATEMENT', 'RECEIPT', 'REMINDER', 'THANKS', 'DONOR_THANKS', 'ANNOUNCEMENT', 'SECTION_WON'],
     "byText": NotRequired[Literal[True]],
     "at": int,
     "bookId": NotRequired[str],
