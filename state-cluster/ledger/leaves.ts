@@ -71,7 +71,7 @@ export function partsOf(event: StreamEvent): Parts {
 }
 
 function partsOfBid(bid: BidPlaced): Parts {
-  if (bid.via !== undefined) return partsOf(bid)
+  if (bid.via !== undefined || bid.secret.inFull) return partsOf(bid)
   const { arrival, conditionsVersion, secret, version } = bid
   const conditions = conditionsVersion === undefined ? '' : `"conditionsVersion":${conditionsVersion},`
   const lot = version === undefined ? '' : `,"version":${version}`

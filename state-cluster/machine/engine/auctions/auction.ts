@@ -86,6 +86,15 @@ export class Bidder extends Stored {
     this.maxSeq = maxSeq
   }
 
+  get hasBidInFull(): boolean {
+    return this.onLot?.hasBidInFull === true
+  }
+
+  /** The mark outlasts a retraction. That is harmless, because a limit on a rung meets a reserve in the same way. */
+  noteBidInFull(): void {
+    this.onLot = { ...this.onLot, hasBidInFull: true }
+  }
+
   reportKeys(touched: TouchedKeys): void {
     touched.add(keys.bidsOf(this.id))
     touched.add(keys.allBids)

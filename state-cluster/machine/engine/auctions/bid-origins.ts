@@ -1,10 +1,15 @@
-/** What a bid may do, by where it comes from. Source: docs/internals/spec.md CLERK3, LIVE14. */
+/** What a bid may do, by where it comes from. Source: docs/internals/spec.md BID14, CLERK3, LIVE14. */
+import { type Amount, rungAtOrBelow } from '../../../../protocol/money.ts'
+import type { DomainState } from '../../core/domain.ts'
+import type { Auction } from './auction.ts'
 import type { BidKind } from './commands.ts'
 import type { BidPlaced } from './events.ts'
 
 export interface BidOrigin {
   /** How `bid_placed` labels a bid that staff entered. */
   readonly via: BidPlaced['via']
+  /** Whether staff entered the amount, so that it counts in full between two rungs of a ladder. */
+  readonly isByStaff: boolean
   /** Whether it may bid on a lot that takes bids only from the room. */
   readonly reachesRoom: boolean
   /** Whether a maximum on a lot that has not opened is left as an absentee bid. */
@@ -24,6 +29,7 @@ export interface BidOrigin {
 
 const online: BidOrigin = {
   via: undefined,
+  isByStaff: false,
   reachesRoom: false,
   mayWait: true,
   isCalled: () => false,
@@ -34,10 +40,13 @@ const online: BidOrigin = {
 
 const floor = {
   ...online,
+  isByStaff: true,
   reachesRoom: true,
   isCalled: (isLiveLot: boolean) => isLiveLot,
   hiddenAmount: 'refused',
 } as const
+
+const absentee = { ...online, reachesRoom: true, opensLot: true, limited: 'nothing' } as const
 
 export const bidOrigins = {
   bidder: online,
@@ -49,6 +58,7 @@ export const bidOrigins = {
   book: {
     ...online,
     via: 'book',
+    isByStaff: true,
     reachesRoom: true,
     mayWait: false,
     isCalled: (isLiveLot, kind) => isLiveLot || kind === 'exact',
@@ -56,5 +66,12 @@ export const bidOrigins = {
     limited: 'amount',
   },
   /** The server, for an absentee bidder, as the lot opens. */
-  absentee: { ...online, reachesRoom: true, opensLot: true, limited: 'nothing' },
+  absentee,
+  /** The server, from the book, as the lot opens. Other bidders cannot tell it from an absentee bid. */
+  written: { ...absentee, isByStaff: true },
 } as const satisfies Readonly<Record<string, BidOrigin>>
+
+/** Whether this amount, entered by staff, lies between two rungs and counts in full there. */
+export function countsBetweenRungs({ group }: DomainState, { terms }: Auction, amount: Amount): boolean {
+  return terms.bidsOnLadder && rungAtOrBelow(terms.increments, amount) !== amount && group.has('counted_book')
+}

@@ -145,6 +145,8 @@ export interface BidPlaced {
     readonly amount: Amount
     readonly kind: BidKind
     readonly requestId: RequestId
+    /** Staff entered the amount between two rungs, and it counted in full. Needs the feature `counted_book`. */
+    inFull?: true
   }
   /** The versions of the lot and of the conditions that the bid was placed under. Absent: 1. */
   version?: number
@@ -184,6 +186,7 @@ const bidFields = record('bid_placed', {
   ...versionFields,
   via: added(word(viaCodes)),
   roomOnly: added(mark),
+  inFull: added(mark),
 })
 
 const bidPlacedCode = 64
@@ -212,12 +215,17 @@ const bidPlaced: Variant<BidPlaced> = {
         secret.requestId,
       ]
       if (arrival !== undefined) tuple.push(arrival.serverId, arrival.waitMs, arrival.clockErrorMs)
-      if (version === undefined && conditionsVersion === undefined && via === undefined) return tuple
+      if ((version ?? conditionsVersion ?? via ?? secret.inFull) === undefined) return tuple
+
       if (arrival === undefined) tuple.push(null, null, null)
-      tuple.push(version ?? null)
-      if (via !== undefined) tuple.push(conditionsVersion ?? null, viaCodes[via])
-      else if (conditionsVersion !== undefined) tuple.push(conditionsVersion)
-      if (via !== undefined && event.roomOnly) tuple.push(true)
+      tuple.push(
+        version ?? null,
+        conditionsVersion ?? null,
+        via === undefined ? null : viaCodes[via],
+        event.roomOnly ?? null,
+        secret.inFull ?? null,
+      )
+      while (tuple.at(-1) === null) tuple.pop()
       return tuple
     },
     take(tuple, from, begun) {
@@ -242,6 +250,7 @@ const bidPlaced: Variant<BidPlaced> = {
       if (read.conditionsVersion !== undefined) event.conditionsVersion = read.conditionsVersion
       if (read.via !== undefined) event.via = read.via
       if (read.roomOnly) event.roomOnly = true
+      if (read.inFull) event.secret.inFull = true
       return event
     },
   }),

@@ -54,6 +54,8 @@ export const lotBidder = record('bidder on a lot', {
   capped: added(lowering),
   /** The cuts before that one, oldest first. Needs the feature `counted_book`. */
   earlierCaps: added(list(lowering)),
+  /** A bid of theirs has counted in full between two rungs. Needs the feature `counted_book`. */
+  hasBidInFull: added(mark),
 })
 export type LotBidder = ValueOf<typeof lotBidder>
 

@@ -24,7 +24,7 @@ import { fail } from '../../core/assert.ts'
 import type { ApplyContext, Rejected, Reply } from '../../core/domain.ts'
 import { refuse, refuseByTime, refuseMissing } from '../../core/refuse.ts'
 import { type Auction, aliasOf, Bidder, isUnnamed } from './auction.ts'
-import { type BidOrigin, bidOrigins } from './bid-origins.ts'
+import { type BidOrigin, bidOrigins, countsBetweenRungs } from './bid-origins.ts'
 import { pickVersions } from './bid-versions.ts'
 import { currentVersions, refuseOtherMultiplier, refuseUnseen } from './binding.ts'
 import type { Arrival, BidKind, BuyNow, PlaceBid } from './commands.ts'
@@ -114,6 +114,7 @@ function decideBid(
   }
 
   const via = origin.via !== undefined && context.state.group.has('corrections') ? origin.via : undefined
+  const isInFull = origin.isByStaff && countsBetweenRungs(context.state, auction, amount)
   const bid: BidFacts = {
     bidder,
     amount,
@@ -122,6 +123,7 @@ function decideBid(
     quantity,
     isAbsentee: origin.opensLot,
     isCalled,
+    isInFull,
     maySplit: isCalled && via !== undefined,
     isFromBook: origin.hiddenAmount === 'ignored',
   }
@@ -143,7 +145,7 @@ function decideBid(
   const isCut = bidder !== auction.highBidder && capBeforeRise(context, auction, decision.price)
   const final = isCut ? format.decideBid(auction, bid) : decision
   if (!final.isAccepted) fail('a lower maximum of the leader refuses no rival', { id: auction.id })
-  return acceptPublicBid(context, auction, command, origin, final, via)
+  return acceptPublicBid(context, auction, command, origin, final, via, isInFull)
 }
 
 /** Records a bid that every watcher sees, notifies the bidders, and then extends or closes the auction. */
@@ -154,6 +156,7 @@ function acceptPublicBid(
   origin: BidOrigin,
   { ends, leads, maxBid, price }: Acceptance,
   via: BidPlaced['via'],
+  isInFull: boolean,
 ): BidAccepted {
   const { highBidder: leaderBefore, price: priceBefore } = auction
 
@@ -165,6 +168,7 @@ function acceptPublicBid(
     price,
     maxBid,
     isAbsentee: origin.opensLot,
+    isInFull,
     via,
   })
   if (auction.lot !== undefined) noteSource(context, auction, auction.lot, leads ? origin : undefined)
@@ -283,6 +287,7 @@ interface BidOutcome {
   readonly price: Amount
   readonly maxBid: Amount
   readonly isAbsentee?: boolean
+  readonly isInFull?: boolean
   readonly via?: BidPlaced['via']
 }
 
@@ -307,6 +312,7 @@ export function recordBid(
   const bidder = recordMaximum(context, auction, command, outcome.maxBid, seq)
   // An absentee bid keeps the versions under which it was left.
   if (!keepsVersions) bidder.binding = currentVersions(context.state, auction)
+  if (outcome.isInFull) bidder.noteBidInFull()
   if (lot !== undefined) nameBidder(context.state, bidder)
   context.state.buyers.noteBid(bidder.id)
   context.state.changes.touch(bidder)
@@ -370,7 +376,7 @@ function publishBid(
   context: ApplyContext,
   auction: Auction,
   command: PlaceBid | BuyNow,
-  { amount, isAbsentee, kind, leads, via }: BidOutcome,
+  { amount, isAbsentee, isInFull, kind, leads, via }: BidOutcome,
   bidder: Bidder,
   seq: number,
 ): PlacedBid {
@@ -391,6 +397,7 @@ function publishBid(
     reserve: visibleReserve(auction),
     secret: { bidderId: bidder.id, amount, kind, requestId: command.requestId },
   }
+  if (isInFull) event.secret.inFull = true
   if (command.type === 'place_bid' && command.arrival !== undefined)
     event.arrival = arrivalOf(command.arrival, context.atMs)
   if (bidder.binding !== undefined) Object.assign(event, pickVersions(bidder.binding))

@@ -85,12 +85,11 @@ function checkEnglish({ highBidder, price, terms }: Auction, say: (violation: st
   if (price !== undefined && !(Number.isSafeInteger(price) && (price >= terms.openingBid || terms.isLive)))
     say('the price is an amount, at least the opening bid')
   const { reserve } = terms
-  if (
-    reserve !== undefined &&
-    highBidder !== undefined &&
-    highBidder.maxBid >= (terms.bidsOnLadder ? rungAtOrAbove(terms.increments, reserve) : reserve) &&
-    (price ?? 0) < reserve
-  )
+  if (reserve === undefined || highBidder === undefined) return
+
+  const isRounded = terms.bidsOnLadder && !highBidder.hasBidInFull
+  const needed = isRounded ? rungAtOrAbove(terms.increments, reserve) : reserve
+  if (highBidder.maxBid >= needed && (price ?? 0) < reserve)
     say('a maximum that reaches the reserve sets the price to it at least')
 }
 

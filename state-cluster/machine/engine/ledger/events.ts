@@ -131,8 +131,8 @@ export function splitSecrets(event: StreamEvent): Split {
   switch (event.type) {
     case 'bid_placed': {
       const { secret, ...open } = event
-      const { amount, kind, ...party } = secret
-      return { open, party, amount: { amount, kind } }
+      const { amount, inFull, kind, ...party } = secret
+      return { open, party, amount: { amount, kind, ...(inFull && { inFull }) } }
     }
     case 'bid_unsealed': {
       const { amount, bidderId, offers, ...open } = event

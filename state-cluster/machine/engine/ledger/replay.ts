@@ -64,6 +64,7 @@ export function replayAuction(terms: TermsRecorded, events: readonly StreamEvent
 interface Bidder extends BidderFacts {
   alias: string
   maxBid: number
+  hasBidInFull?: boolean
 }
 
 type Fault = string | undefined
@@ -299,6 +300,8 @@ class Replay implements AuctionFacts {
       return `a bid on version ${bound} while version ${current} applied (PROOF2)`
     if (event.via === 'book' && event.secret.kind === 'exact' && !this.hasAct('execute_written_bid', event))
       return 'a plain bid from the book without an act that says who placed it (LIVE14)'
+    if (event.secret.inFull && event.via === undefined && !event.secret.requestId.startsWith('absentee-'))
+      return 'an online bid that counted between two rungs (BID14)'
     const ordinary = this.decide(event, next, false)
     const decision = ordinary.isAccepted || !isAbsentee ? ordinary : this.decide(event, next, true)
     if (!decision.isAccepted) return `a bid that the rules refuse as ${decision.code} (BID2)`
@@ -307,6 +310,7 @@ class Replay implements AuctionFacts {
     this.undo = { bidder, maxBid: bidder.maxBid, highBidder, price }
     bidder.maxBid = decision.maxBid
     bidder.alias = event.bidder
+    if (event.secret.inFull) bidder.hasBidInFull = true
     this.price = decision.price
     this.lot = undefined
     this.bidCount += 1
@@ -340,6 +344,7 @@ class Replay implements AuctionFacts {
       kind,
       isAbsentee,
       isCalled,
+      isInFull: secret.inFull,
       isFromBook,
       maySplit: isCalled && via !== undefined,
       bidder: this.byId.get(bidderId),
@@ -397,6 +402,7 @@ class Replay implements AuctionFacts {
     const { highBidder, price, standings } = resolveBids(rules, bids)
     for (const bidder of this.bidders) bidder.maxBid = standings.get(bidder.id)?.maxBid ?? 0
     this.highBidder = highBidder && this.byId.get(highBidder.id)
+    if (highBidder?.hasBidInFull && this.highBidder !== undefined) this.highBidder.hasBidInFull = true
     this.price = price
     this.undo = undefined
     this.lot = undefined

@@ -8,6 +8,7 @@ import type { RequestId, SubjectId } from '../../../../../protocol/ids.ts'
 import type { ApplyContext, DomainState } from '../../../core/domain.ts'
 import { publishStaffAct } from '../../house/acts.ts'
 import type { Auction, Bidder } from '../auction.ts'
+import { countsBetweenRungs } from '../bid-origins.ts'
 import { hasBid } from '../last-bid.ts'
 import { isPastClose, softClose } from '../lifecycle.ts'
 import type { LotState } from '../lot-state.ts'
@@ -42,6 +43,7 @@ export function planHandOver(context: ApplyContext, auction: Auction, toId: Subj
     bidder: before.standings.get(bidderId),
     amount: auction.price ?? 0,
     kind: 'exact',
+    isInFull: countsBetweenRungs(state, auction, auction.price ?? 0),
     atMs,
   } as const
   const decision = auction.format.decideBid(before, bid)
@@ -61,11 +63,12 @@ export function handOverLead(
   // The underbidder leads only within this entry, and is not told so.
   publishRetraction(context, former, auction.highBidder)
   const bid = { amount: price, kind: 'exact' } as const
+  const isInFull = countsBetweenRungs(context.state, auction, price)
   const { askingBid, bidder } = recordBid(
     context,
     auction,
     { ...bid, type: 'place_bid', subject: bidderId, requestId: actor.requestId, auctionId },
-    { ...bid, leads: true, price, maxBid: price, via },
+    { ...bid, leads: true, price, maxBid: price, isInFull, via },
   )
   auction.lot = {
     ...(auction.lot as LotState),

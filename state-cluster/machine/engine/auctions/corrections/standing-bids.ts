@@ -22,6 +22,8 @@ export interface StandingBid {
   readonly amount: Amount
   readonly kind: BidKind
   readonly source: BidSource
+  /** Staff entered it between two rungs, and it counted in full. */
+  readonly isInFull?: boolean
   /** Placed for an absent bidder as the lot opened. */
   readonly isOpening?: boolean
   /** Placed before the lot was called. */
@@ -139,6 +141,7 @@ export function listStandingBids(
 function readBid(rules: Rules, event: BidPlaced, asked: Amount | undefined): StandingBid {
   const { bidder, highBidder, price, secret, seq, via } = event
   const { amount: offered, bidderId, kind } = secret
+  const isInFull = secret.inFull === true
   const isOpening = asked === undefined
   const floor = bidder === 'room' || bidder === 'telephone' ? bidder : via
   const source = floor === 'book' || isOpening ? 'absentee' : (floor ?? 'online')
@@ -148,7 +151,7 @@ function readBid(rules: Rules, event: BidPlaced, asked: Amount | undefined): Sta
   const lot = { askingBid: weakerOf(rules.format, asked ?? rules.terms.openingBid, offered) }
   const alone = rules.format.decideBid(
     { ...beforeBids(rules), lot },
-    { bidder: undefined, amount: offered, kind, atMs: 0, isCalled },
+    { bidder: undefined, amount: offered, kind, atMs: 0, isCalled, isInFull },
   )
   const amount = alone.isAccepted ? alone.maxBid : offered
   return {
@@ -157,6 +160,7 @@ function readBid(rules: Rules, event: BidPlaced, asked: Amount | undefined): Sta
     amount,
     kind,
     source,
+    isInFull,
     isOpening,
     versions: pickVersions(event),
     result: { price, leads },
@@ -168,15 +172,21 @@ export interface Resolved extends AuctionFacts {
   readonly standings: ReadonlyMap<SubjectId, BidderFacts & { readonly last: StandingBid }>
 }
 
+interface Standing extends BidderFacts {
+  maxBid: Amount
+  hasBidInFull?: boolean
+  last: StandingBid
+}
+
 /** The auction as these bids leave it. Each was accepted once, so none has to reach an asking bid again. */
 export function resolveBids(rules: Rules, bids: readonly StandingBid[]): Resolved {
   const { format, terms } = rules
-  const standings = new Map<SubjectId, BidderFacts & { maxBid: Amount; last: StandingBid }>()
+  const standings = new Map<SubjectId, Standing>()
   let facts = beforeBids(rules)
   const parties = new Set<SubjectId>()
   for (const bid of bids) {
-    const { amount, bidderId: id, source, start = terms.openingBid } = bid
-    const bidder = standings.get(id) ?? { id, maxBid: amount, order: 0, offers: [], last: bid }
+    const { amount, bidderId: id, isInFull, source, start = terms.openingBid } = bid
+    const bidder: Standing = standings.get(id) ?? { id, maxBid: amount, order: 0, offers: [], last: bid }
     if (bid.placedBy !== bidder.last.placedBy) parties.add(id)
     // A bid against one's own partner only raises the maximum.
     const isOverPartner = parties.has(id) && facts.highBidder === bidder
@@ -185,11 +195,12 @@ export function resolveBids(rules: Rules, bids: readonly StandingBid[]): Resolve
     const isFromBook = source === 'absentee'
     const decision = format.decideBid(
       { ...facts, lot },
-      { bidder, amount, kind, atMs: 0, isCalled: true, isFromBook },
+      { bidder, amount, kind, atMs: 0, isCalled: true, isInFull, isFromBook },
     )
     const result = bid.result ?? (decision.isAccepted ? decision : undefined)
     if (decision.isAccepted) bidder.maxBid = decision.maxBid
     else if (!isOverPartner) bidder.maxBid = amount
+    if (isInFull) bidder.hasBidInFull = true
     bidder.last = bid
     standings.set(id, bidder)
     if (result)

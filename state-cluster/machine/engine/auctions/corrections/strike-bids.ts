@@ -106,6 +106,11 @@ export function strikeBids(
   }
   auction.price = price
   auction.highBidder = highBidder && auction.bidderOf(highBidder.id)
+  // After a link, the leader's row may hold a bid that a partner placed.
+  if (highBidder?.hasBidInFull && auction.highBidder?.hasBidInFull === false) {
+    auction.highBidder.noteBidInFull()
+    state.changes.touch(auction.highBidder)
+  }
   auction.bidCount -= struck.length
   noteClaims(state, auction, ...bidders, before, highBidder)
   const source = highBidder && standings.get(highBidder.id)?.last.source

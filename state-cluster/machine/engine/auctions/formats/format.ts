@@ -35,6 +35,8 @@ export interface BidderFacts {
   readonly order: number
   /** The bidder's bids in a multi-unit auction, each at a different price. */
   readonly offers: readonly Offer[]
+  /** A bid of theirs has counted in full between two rungs, so their limit meets a reserve there too. */
+  readonly hasBidInFull?: boolean
 }
 
 /** The part of an auction that a format can read. */
@@ -67,6 +69,8 @@ export interface BidFacts {
   readonly isAbsentee?: boolean
   /** A floor bid on a live lot. The auctioneer has taken this very amount, so it is not rounded to the ladder. */
   readonly isCalled?: boolean
+  /** Staff entered this amount between two rungs. It is not rounded, and meets any reserve that it reaches. */
+  readonly isInFull?: boolean | undefined
   /** The auctioneer splits the increment, so the bid has to beat only the price. */
   readonly maySplit?: boolean
   /** A clerk executes a written bid. It never fails on the bidder's own maximum, which the clerk must not learn. */

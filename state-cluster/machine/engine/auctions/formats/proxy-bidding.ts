@@ -51,24 +51,29 @@ export function proxyBidding(direction: Format['direction']): Bidding {
     return price === undefined ? terms.openingBid : oneStep(terms, price)
   }
 
-  /** Moves the price to the reserve if the high bidder's limit reaches it. */
-  function withReserve({ terms }: AuctionFacts, limit: Amount, price: Amount): Amount {
-    const { bidsOnLadder, increments } = terms
-    if (terms.reserve === undefined) return price
-    // Use the first rung that meets the reserve, because a price between rungs is not a valid bid.
-    const reserve = bidsOnLadder ? rungBeyond(increments, terms.reserve) : terms.reserve
-    return !beats(reserve, limit) && beats(reserve, price) ? reserve : price
+  /**
+   * Moves the price to the reserve if the high bidder's limit reaches it. On a ladder, the price goes to the first rung that
+   * meets the reserve. A limit that counts in full may end before that rung, and is then the price.
+   */
+  function withReserve({ terms }: AuctionFacts, limit: Amount, price: Amount, isInFull = false): Amount {
+    const { bidsOnLadder, increments, reserve } = terms
+    if (reserve === undefined || beats(reserve, limit)) return price
+
+    const rung = bidsOnLadder ? rungBeyond(increments, reserve) : reserve
+    if (!beats(rung, limit)) return greater(price, rung)
+    return isInFull && beats(reserve, price) ? limit : price
   }
 
   function priceWithReserve(auction: AuctionFacts): Amount | undefined {
     const { highBidder, price } = auction
     return highBidder === undefined || price === undefined
       ? price
-      : withReserve(auction, highBidder.maxBid, price)
+      : withReserve(auction, highBidder.maxBid, price, highBidder.hasBidInFull)
   }
 
-  function lead(auction: AuctionFacts, maxBid: Amount, price: Amount): BidDecision {
-    return { isAccepted: true, leads: true, price: withReserve(auction, maxBid, price), maxBid, ends: false }
+  function lead(auction: AuctionFacts, bid: BidFacts, maxBid: Amount, least: Amount): BidDecision {
+    const price = withReserve(auction, maxBid, least, bid.isInFull || bid.bidder?.hasBidInFull)
+    return { isAccepted: true, leads: true, price, maxBid, ends: false }
   }
 
   function decideBid(auction: AuctionFacts, bid: BidFacts): BidDecision {
@@ -76,25 +81,25 @@ export function proxyBidding(direction: Format['direction']): Bidding {
     const { highBidder, price } = auction
     const isSplit = bid.maySplit === true && price !== undefined
     const asking = isAbsentee ? auction.terms.openingBid : isSplit ? offered : askingBid(auction)
-    const amount = bid.isCalled === true ? offered : countedAs(auction, offered, asking)
+    const amount = bid.isCalled || bid.isInFull ? offered : countedAs(auction, offered, asking)
 
     // The first bid has no competitor, so a maximum starts at the asking bid.
     if (highBidder === undefined || price === undefined) {
       if (beats(asking, amount)) return short
-      return lead(auction, amount, kind === 'exact' ? amount : asking)
+      return lead(auction, bid, amount, kind === 'exact' ? amount : asking)
     }
 
     // A plain bid from the book may take over an equal bid: the bidder's own, which came without a paddle.
     if (bid.isFromBook && (bidder === highBidder || (kind === 'exact' && amount === highBidder.maxBid))) {
       const next = kind === 'exact' ? greater(amount, price) : price
-      return lead(auction, greater(amount, highBidder.maxBid), next)
+      return lead(auction, bid, greater(amount, highBidder.maxBid), next)
     }
 
     // The leader does not bid against itself: a stronger maximum is no reason for the price to move.
     if (bidder === highBidder) {
       if (!beats(amount, highBidder.maxBid)) return alreadyLeading
-      if (kind === 'max') return lead(auction, amount, price)
-      return beats(asking, amount) ? short : lead(auction, amount, amount)
+      if (kind === 'max') return lead(auction, bid, amount, price)
+      return beats(asking, amount) ? short : lead(auction, bid, amount, amount)
     }
 
     // At the end of the range the asking bid is the price itself; an equal price is no better bid.
@@ -104,7 +109,7 @@ export function proxyBidding(direction: Format['direction']): Bidding {
     // The challenger takes the lead only by beating the leader's limit, so the earlier of equal limits wins.
     if (beats(amount, highBidder.maxBid)) {
       const next = kind === 'exact' ? amount : lesser(amount, oneStep(auction.terms, highBidder.maxBid))
-      return lead(auction, amount, next)
+      return lead(auction, bid, amount, next)
     }
 
     // The leader's proxy responds with one increment, as far as its limit allows.

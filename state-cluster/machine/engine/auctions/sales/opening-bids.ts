@@ -10,9 +10,10 @@
  */
 
 import { pickMultiplier } from '../../../../../protocol/auctions/multiplier.ts'
-import type { Amount } from '../../../../../protocol/money.ts'
-import type { ApplyContext } from '../../../core/domain.ts'
+import { type Amount, rungAtOrBelow } from '../../../../../protocol/money.ts'
+import type { ApplyContext, DomainState } from '../../../core/domain.ts'
 import type { Auction, Bidder } from '../auction.ts'
+import { countsBetweenRungs } from '../bid-origins.ts'
 import type { AuctionFacts } from '../formats/format.ts'
 import { placeBid } from '../place-bid.ts'
 import { publishPrivate } from '../publish.ts'
@@ -23,22 +24,29 @@ import { capToLimit, noteClaims } from './bidder-checks.ts'
 export interface AbsenteeBid {
   readonly bidder: Bidder
   readonly amount: Amount
+  /** `written`: from the book. `absentee`: the bidder's own maximum. */
+  readonly origin: 'absentee' | 'written'
 }
 
 /**
- * The higher of the bidder's own maximum and its written bid, or the earlier if they are equal. With `mayWait`, a cover
+ * The higher of the bidder's own maximum and its written bid, or the earlier if they are equal. With `corrections`, a cover
  * bid and a written bid below the opening bid wait for the clerk (live/execute-written-bid.ts).
  */
-function pickAbsenteeBid(bidder: Bidder, mayWait: boolean): (AbsenteeBid & { readonly order: number })[] {
+function pickAbsenteeBid(state: DomainState, bidder: Bidder): (AbsenteeBid & { readonly order: number })[] {
+  const { auction, maxBid } = bidder
+  const { increments, openingBid } = auction.terms
+  const own = { bidder, amount: maxBid, origin: 'absentee', order: bidder.order } as const
+
   const { amount, kind, order = 0 } = bidder.onLot?.written ?? {}
-  const waits = mayWait && (kind === 'telephone' || (amount ?? 0) < bidder.auction.terms.openingBid)
-  return [
-    { bidder, amount: bidder.maxBid, order: bidder.order },
-    { bidder, amount: amount ?? 0, order: amount === undefined || waits ? 0 : order },
-  ]
-    .filter((bid) => bid.order > 0)
-    .sort((x, y) => y.amount - x.amount || x.order - y.order)
-    .slice(0, 1)
+  const waits = state.group.has('corrections') && (kind === 'telephone' || (amount ?? 0) < openingBid)
+  if (amount === undefined || order === 0 || waits) return own.order > 0 ? [own] : []
+
+  // The bidder's own maximum will be rounded down, so a lower written bid can count for more.
+  const ownAmount = countsBetweenRungs(state, auction, amount)
+    ? Math.max(Math.min(maxBid, openingBid), rungAtOrBelow(increments, maxBid))
+    : maxBid
+  const prefersOwn = own.order > 0 && (ownAmount > amount || (ownAmount === amount && own.order <= order))
+  return [prefersOwn ? own : { bidder, amount, origin: 'written', order }]
 }
 
 /** Call after `auction_opened` or `lot_reopened`. */
@@ -47,7 +55,7 @@ export function placeAbsenteeBids(context: ApplyContext, auction: Auction): void
   if (lot?.left === undefined) return
   const { state } = context
   const bids = auction.bidders
-    .flatMap((bidder) => pickAbsenteeBid(bidder, state.group.has('corrections')))
+    .flatMap((bidder) => pickAbsenteeBid(state, bidder))
     .sort((x, y) => x.order - y.order)
   const bidders = bids.map(({ bidder }) => bidder)
   // Count a retraction, because the rows will no longer show every accepted request.
@@ -62,8 +70,8 @@ export function placeAbsenteeBids(context: ApplyContext, auction: Auction): void
   }
   noteClaims(state, auction, ...bidders)
   const isTogether = state.group.has('first_run_fixes')
-  for (const { amount, bidder } of isTogether ? arrangeBids(context, auction, bids) : bids)
-    placeAbsenteeBid(context, bidder, amount, isTogether ? 'absentee' : 'bidder')
+  for (const { amount, bidder, origin } of isTogether ? arrangeBids(context, auction, bids) : bids)
+    placeAbsenteeBid(context, bidder, amount, isTogether ? origin : 'bidder')
   tellLeader(context, auction)
 }
 
@@ -72,7 +80,7 @@ export function placeAbsenteeBid(
   context: ApplyContext,
   bidder: Bidder,
   amount: Amount,
-  origin: 'absentee' | 'bidder',
+  origin: AbsenteeBid['origin'] | 'bidder',
 ): void {
   const { auction } = bidder
   const { id: auctionId, terms } = auction
@@ -109,10 +117,11 @@ export function arrangeBids(
   withoutBids: AuctionFacts = auction,
 ): readonly (AbsenteeBid & { readonly counted: Amount })[] {
   return bids
-    .map(({ amount: maximum, bidder }) => {
+    .map(({ amount: maximum, bidder, origin }) => {
       const amount = capToLimit(state, auction, bidder.id, maximum)
-      const alone = auction.format.decideBid(withoutBids, { bidder, amount, kind: 'max', atMs })
-      return { bidder, amount, counted: alone.isAccepted ? alone.maxBid : 0 }
+      const isInFull = origin === 'written' && countsBetweenRungs(state, auction, amount)
+      const alone = auction.format.decideBid(withoutBids, { bidder, amount, kind: 'max', atMs, isInFull })
+      return { bidder, amount, origin, counted: alone.isAccepted ? alone.maxBid : 0 }
     })
     .sort((x, y) => x.counted - y.counted || y.amount - x.amount)
 }

@@ -37,12 +37,13 @@ export function readStandingBids(source: Pick<ReadSource, 'events'>, auction: Au
     .filter(({ maxSeq }) => maxSeq > 0 && maxSeq < from)
     .sort((one, other) => one.maxSeq - other.maxSeq)
     .map(
-      ({ id, maxBid, maxSeq }): StandingBid => ({
+      ({ hasBidInFull, id, maxBid, maxSeq }): StandingBid => ({
         seq: maxSeq,
         bidderId: id,
         amount: maxBid,
         kind: 'max',
         source: 'online',
+        isInFull: hasBidInFull,
       }),
     )
   const bids = listStandingBids(

@@ -29,7 +29,7 @@ export function callBook(context: ApplyContext, auction: Auction): void {
   for (const { amount, bidder, counted } of bids) {
     const own = findOwnRow(state, auction, bidder.id) ?? bidder
     if (hasBid(own) && counted <= own.maxBid) continue
-    placeAbsenteeBid(context, own, amount, 'absentee')
+    placeAbsenteeBid(context, own, amount, 'written')
     forgetLastRequest(state, own)
   }
 
@@ -51,7 +51,7 @@ function takeWaitingBids({ changes }: DomainState, auction: Auction): AbsenteeBi
     changes.touch(bidder)
 
     const { amount = 0, order } = written
-    if (amount >= auction.terms.openingBid) bids.push({ bidder, amount, order })
+    if (amount >= auction.terms.openingBid) bids.push({ bidder, amount, origin: 'written', order })
   }
   return bids.sort((x, y) => x.order - y.order)
 }
