@@ -77,6 +77,7 @@ export const rejections = {
   room_only: { status: 409, title: 'This lot takes bids only in the room' },
   multiplier_mismatch: { status: 409, title: "The bid does not name the lot's multiplier" },
   would_lower: { status: 409, title: 'This would lower an earlier bid of the same bidder' },
+  would_void: { status: 409, title: 'This edit would delete written bids' },
   invoice_not_found: { status: 404, title: 'There is no such invoice' },
   balance_changed: { status: 409, title: "The invoice's balance has changed since it was read" },
   over_balance: { status: 409, title: 'The amount is more than the balance allows' },

@@ -37,6 +37,7 @@ export {
   type PlaceBid,
   type PrivateFields,
 } from './machine/engine/auctions/commands.ts'
+export type { BookGuard } from './machine/engine/auctions/edits/book-guard.ts'
 export { changedFields, patchTerms, type TermsPatch } from './machine/engine/auctions/edits/patch.ts'
 export type { BidPlaced, Standing } from './machine/engine/auctions/events.ts'
 export type { BidAccepted } from './machine/engine/auctions/replies.ts'

@@ -64,6 +64,7 @@ import {
   seenVersions,
   siteUserId,
   tags,
+  voidWrittenBids,
 } from '../values/fields.ts'
 import { asId, matchOnly } from '../values/named-person.ts'
 import { isVisibleText, withoutLayout } from '../values/visible-text.ts'
@@ -189,6 +190,7 @@ export const httpBodies = {
     .object({
       ...termsChanges,
       lot: lotNumber.exactOptional().describe('Renumbers a lot of a draft sale'),
+      voidWrittenBids,
       version,
       reason,
     })

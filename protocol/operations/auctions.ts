@@ -125,7 +125,7 @@ export const auctionOperations = {
       },
       { ...plain, amounts: 'lot' },
     ),
-    refusals: [...manageRefusals, 'terms_locked', 'reason_required', 'auction_exists'],
+    refusals: [...manageRefusals, 'terms_locked', 'reason_required', 'auction_exists', 'would_void'],
   },
   listBids: {
     method: 'GET',

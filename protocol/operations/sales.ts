@@ -84,7 +84,7 @@ export const saleOperations = {
     body: 'editSale',
     status: 200,
     answer: saleBody,
-    refusals: [...decided, ...held, 'state_changed', 'terms_locked', 'reason_required'],
+    refusals: [...decided, ...held, 'state_changed', 'terms_locked', 'reason_required', 'would_void'],
   },
   publishSale: {
     method: 'POST',

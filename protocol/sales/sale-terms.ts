@@ -33,6 +33,7 @@ import {
   softClose,
   subjectId,
   timestampMs,
+  voidWrittenBids,
 } from '../values/fields.ts'
 import { visibleTextFault } from '../values/visible-text.ts'
 import { cardFeeBasisPointsMax, collectionLengthMax, selfPaddlesFromMax } from './guest-terms.ts'
@@ -236,6 +237,7 @@ export const saleBodies = {
         .describe(
           'A new `closesAt`, or `opensAt` of a live sale, moves all times that the request does not name. Default: true if that would leave sections behind by a day or more',
         ),
+      voidWrittenBids,
       version,
       reason,
     })

@@ -326,3 +326,10 @@ export const expectedState = z.object(
   { seq: integer(0, Number.MAX_SAFE_INTEGER, '').exactOptional(), closesAt: instantMs.exactOptional() },
   { error: 'must be {seq?, closesAt?}' },
 )
+
+export const voidWrittenBids = z
+  .boolean({ error: 'must be true or false' })
+  .exactOptional()
+  .describe(
+    'Confirms an edit that deletes written or telephone bids, which is otherwise refused with `would_void`',
+  )

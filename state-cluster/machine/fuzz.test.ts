@@ -229,6 +229,8 @@ describe('random streams of commands', () => {
       // The simulator reaches this one.
       'multiplier_mismatch',
       'not_a_bidder',
+      // server/office/sales/book-guard.test.ts reaches this one.
+      'would_void',
       ...ofDesk,
       ...ofExchange,
       ...ofBilling,

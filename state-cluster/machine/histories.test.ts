@@ -66,6 +66,7 @@ import {
   playUnseenCloses,
 } from './testing/unreachable-room.ts'
 import { playMovedDate, playWholeSale } from './testing/whole-sale.ts'
+import { playWrittenInFull } from './testing/written-in-full.ts'
 
 interface Outcome {
   readonly state: string
@@ -835,6 +836,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-live': recordLiveSale,
   'v1-bid-corrections': () => recordLiveSale(true),
   'v1-multipliers': recordMultipliers,
+  'v1-written-in-full': () => withFeatures(featureNumbers.counted_book, playWrittenInFull),
   'v1-held-lots': playHolds,
   'v1-kept-results': playKeptResults,
   'v1-consignor-texts': playConsignorTexts,

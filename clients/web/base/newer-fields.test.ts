@@ -30,6 +30,8 @@ const harmless: Record<string, readonly string[]> = {
     'POST /auctions/{id}/paper-result unlessReconnecting',
     'POST /sales/{id}/close unlessReconnecting',
     'PATCH /consignors/{id} lotsFollow',
+    'PATCH /auctions/{id} voidWrittenBids',
+    'PATCH /sales/{id} voidWrittenBids',
   ],
   'A page sends it only if a response had it, and the previous release returns none': [
     'POST /sales/{id}/results/import tally',

@@ -24,6 +24,7 @@ export const sentences: Readonly<Record<ProblemCode | FrameErrorCode, string>> =
   room_only: t`Raise your paddle in the room to bid on this lot.`,
   multiplier_mismatch: t`The lot’s quantity has changed. Check the total, and bid again.`,
   would_lower: t`That is lower than the bid you have already left.`,
+  would_void: t`This change would delete written bids.`,
   invoice_not_found: t`Invoice not found.`,
   balance_changed: t`The amount owed has changed.`,
   cards_off: noCard,

@@ -16,5 +16,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'You were in the lead': 'Ibas en cabeza',
   'Enter the buyer’s paddle number.': 'Introduce el número de paleta del comprador.',
   'The reserve has not been met.': 'No se ha alcanzado el precio de reserva.',
+  'This change would delete written bids.': 'Este cambio eliminaría pujas por escrito.',
   'That is lower than the bid you have already left.': 'Es menos que la puja que ya has dejado.',
 }

@@ -9,6 +9,7 @@ import type { HttpBodyOf } from '../../../protocol/http/http-bodies.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/sales/lots.ts'
 import { type Cluster, type Command, reads } from '../../../state-cluster/engine.ts'
+import { chooseBookGuard, guardBook } from '../access/book-guard.ts'
 import { markEdit } from '../access/listed-as.ts'
 import { readChanged } from '../access/sale-access.ts'
 import { actsForHouse } from '../auth/auth.ts'
@@ -32,12 +33,14 @@ export function editHandlers(context: EditContext) {
 async function editAuction(
   { cluster, config, dueAt }: EditContext,
   call: Call,
-  { lot, reason, version, ...changes }: HttpBodyOf<'editAuction'>,
+  { lot, reason, version, voidWrittenBids, ...changes }: HttpBodyOf<'editAuction'>,
 ): Promise<HttpAnswer> {
   const auctionId = call.params['id'] as AuctionId
   const before = changes.increments === null ? await readChanged(call, auctionId) : undefined
   const caller = identityOf(call)
   const stored = actsForHouse(caller) ? undefined : await cluster.read(reads.staffTerms, { auctionId })
+  const saleId = lotOfId(auctionId)?.saleId
+  const sale = saleId && (await cluster.read(reads.sale, { saleId }))
   const command: Command = {
     type: 'edit_auction',
     ...actorOf(call),
@@ -48,6 +51,7 @@ async function editAuction(
     ...(lot !== undefined && lot !== lotOfId(auctionId)?.number && { lot }),
     ...buildPrivate(changes),
     ...markEdit(caller, stored),
+    ...guardBook(await chooseBookGuard(call, sale), voidWrittenBids),
   }
   const reply = await propose(cluster, cluster.groupOf(auctionId), command, call.span)
   if (!reply.ok) return rejectionAnswer(reply)

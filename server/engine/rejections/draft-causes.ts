@@ -78,6 +78,8 @@ export const editSaleCauses = {
       ? "closesAt cannot be removed while lots follow the sale's schedule"
       : 'closesAt has already passed: choose a later time'
   },
+  would_void:
+    'this edit deletes the written bids on some lots: to confirm that, repeat it with voidWrittenBids: true',
   limit_exceeded: `a sale with closesEveryMs and no closesAt can have at most ${limits.movedLotsMax} lots`,
   terms_locked(_edit: OfSale, _cluster: Reader, reply: Rejected): string {
     const { field } = reply

@@ -24,6 +24,7 @@ import {
   type SaleView,
   type StaffTerms,
 } from '../../../state-cluster/index.ts'
+import { chooseBookGuard, guardBook } from '../../engine/access/book-guard.ts'
 import { markEdit } from '../../engine/access/listed-as.ts'
 import { missingAuction } from '../../engine/access/missing-auction.ts'
 import { may } from '../../engine/access/policy.ts'
@@ -63,7 +64,7 @@ async function run(
 }
 
 async function editSale(call: Call, before: SaleView, body: HttpBodyOf<'editSale'>): Promise<HttpAnswer> {
-  const { clearMissingBids, moveAll: _, reason, version, ...changes } = body
+  const { clearMissingBids, moveAll: _, reason, version, voidWrittenBids, ...changes } = body
   const saleId = before.id
   if (clearMissingBids && Object.keys(changes).length > 0)
     return problemAnswer('terms_invalid', { detail: 'send clearMissingBids without other changes' })
@@ -82,6 +83,7 @@ async function editSale(call: Call, before: SaleView, body: HttpBodyOf<'editSale
     ...(move && { move }),
     ...(clearMissingBids && { endsLostBids: true }),
     ...markEdit(identityOf(call), before),
+    ...guardBook(await chooseBookGuard(call, before), voidWrittenBids),
   })
   if (problem !== undefined) return problem
   const mayHaveTask = [move, changes.charges, changes.closesAt, changes.sections].some(

@@ -10,6 +10,7 @@ import type { RequestId, ServerId } from '../../../../protocol/ids.ts'
 import type { LotOutcome } from '../../../../protocol/sales/lot-batch.ts'
 import { lotIdOf, placeOfLot } from '../../../../protocol/sales/lots.ts'
 import {
+  type BookGuard,
   bySchedule,
   type Command,
   type EditCheck,
@@ -22,6 +23,7 @@ import {
   termsFault,
   termsOfSection,
 } from '../../../../state-cluster/index.ts'
+import { guardBook } from '../../../engine/access/book-guard.ts'
 import { findEditFault } from '../../../engine/access/bound-terms.ts'
 import { markEdit } from '../../../engine/access/listed-as.ts'
 import { may } from '../../../engine/access/policy.ts'
@@ -50,6 +52,7 @@ export interface BatchRequest {
   readonly sale: SaleView
   readonly batch: Batch
   readonly serverId: ServerId
+  readonly bookGuard: BookGuard | undefined
 }
 
 /** A catalogue entry has these beside its terms, and can be sent back as it is. */
@@ -161,12 +164,12 @@ export class BatchPlanner {
   }
 
   #readEdit(at: number): Step {
-    const { batch, sale } = this.#request
+    const { batch, bookGuard, sale } = this.#request
     const { lot, ...entry } = batch.lots[at] as Batch['lots'][number]
     const read = checkHttpBody('editAuction', entry)
     if (!read.ok) return refusedStep(lot, read.code, read.message)
     this.#noteIgnored(at, read.ignoredFields)
-    const { reason = batch.reason, version, ...changes } = read.body
+    const { reason = batch.reason, version, voidWrittenBids, ...changes } = read.body
     const sender = this.#sender()
     // The outcome would tell an auctioneer whether its guess is the reserve.
     if (changes.reserve !== undefined && !may(this.#request.call.identity, 'reserves.read', sale))
@@ -180,6 +183,7 @@ export class BatchPlanner {
       ...(reason !== undefined && { reason }),
       ...buildPrivate(changes),
       ...markEdit(identityOf(this.#request.call), sale),
+      ...guardBook(bookGuard, voidWrittenBids),
     }
     return { result: { lot, outcome: 'changed' }, command }
   }

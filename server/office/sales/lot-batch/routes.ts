@@ -11,6 +11,7 @@ import type { ServerId } from '../../../../protocol/ids.ts'
 import type { LotBatchBody } from '../../../../protocol/sales/lot-batch.ts'
 import type { Cluster } from '../../../../state-cluster/index.ts'
 import { type Command, type LotNumbers, reads, type SaleView } from '../../../../state-cluster/index.ts'
+import { chooseBookGuard } from '../../../engine/access/book-guard.ts'
 import type { ServerConfig } from '../../../engine/config.ts'
 import { type Explained, jsonAnswer, problemAnswer, withIgnoredFields } from '../../../engine/http/answers.ts'
 import { propose } from '../../../engine/http/call-parts.ts'
@@ -41,7 +42,8 @@ async function batchLots(
 ): Promise<HttpAnswer> {
   if (sale.stage === 'publishing')
     return problemAnswer('state_changed', { detail: 'the sale is being published: try again in a moment' })
-  const request = { call, sale, batch, serverId: config.serverId as ServerId }
+  const bookGuard = await chooseBookGuard(call, sale)
+  const request = { call, sale, batch, bookGuard, serverId: config.serverId as ServerId }
   const numbers = await readNumbers(request, Math.round(clock.nowMs()))
   if (numbers === undefined) return problemAnswer('sale_not_found')
   const planner = new BatchPlanner(request, numbers)

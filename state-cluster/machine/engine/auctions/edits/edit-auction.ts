@@ -2,11 +2,12 @@
  * edit_auction: changes the terms of an auction, which gets a new version.
  *
  * Input: the auction; its seller, an auctioneer of its sale or an operator; a patch; optionally the expected version and a
- * reason. Replies: auction · auction_not_found · not_the_seller · state_changed, then those of plan-edit.ts, checked in this
- * order. Events: auction_edited; for a lot, lot_edited; the events of an opening if the edit opens the auction; act_done.
+ * reason. Replies: auction · auction_not_found · not_the_seller · state_changed, then those of plan-edit.ts and
+ * book-guard.ts, checked in this order.
+ * Events: auction_edited; for a lot, lot_edited; the events of an opening if the edit opens the auction; act_done.
  * A patch that changes nothing has no version and no event. Outbox entries: LOT_REWORDED for a new title or new tags.
  *
- * Source: docs/internals/spec.md EDIT1 to EDIT7.
+ * Source: docs/internals/spec.md EDIT1 to EDIT7, EDIT9.
  */
 
 import { added, count, flag, id, mark, optional, text } from '../../../../../lib/wire/codec.ts'
@@ -39,6 +40,7 @@ import { reportNewLotClose } from '../sales/whole-sale/sale-edited.ts'
 import { Terms } from '../stored-terms.ts'
 import { keepFirstVersion, recordEdit } from '../versions.ts'
 import { viewOf } from '../views.ts'
+import { bookGuard, keepsTelephoneBids, refuseEmptiedBook, removesBids } from './book-guard.ts'
 import { termsPatch } from './patch.ts'
 import { type EditPlan, isLocked, mayHaveHiddenBids, planEdit } from './plan-edit.ts'
 import type { Correction } from './revision.ts'
@@ -60,7 +62,9 @@ export const editAuctionCommand = declareCommand('edit_auction', 224, {
   makesRoom: added(mark),
   /** The sender acts for an independent seller, so only a harmless edit keeps the hidden bids. */
   isIndependent: added(mark),
+  bookGuard: added(bookGuard),
 }).as({
+  feature: (command) => command.bookGuard && 'counted_book',
   // An unknown format may come from a newer release.
   isComputable: ({ patch: { format } }) => format === undefined || formatOf(format) !== undefined,
   request: {
@@ -92,6 +96,9 @@ export const editAuctionCommand = declareCommand('edit_auction', 224, {
     if (command.lot !== undefined) return { ok: false, code: 'terms_locked', field: 'lot' }
     const plan = refusePrivate(state, auctionId, command.private) ?? planEdit(state, auction, command, atMs)
     if (!plan.ok) return plan
+    const emptied = refuseEmptiedBook(state, auction, plan, command.bookGuard)
+    if (emptied !== undefined) return emptied
+
     const privateBefore = state.privates.get(auctionId)
     editPrivate(state, auctionId, command.private)
     state.office.followLotEdit(context, auctionId, privateBefore)
@@ -134,12 +141,7 @@ export function applyEdit(
     reserveCuts: reserveCuts + (plan.cutsReserve ? 1 : 0),
   }
   keepFirstVersion(context, auction)
-  const isSameLot = !['format', 'formatTerms', 'currency', 'multiplier'].some((field) =>
-    plan.fields.includes(field),
-  )
-  // An open lot has no hidden bids, but a written or telephone bid may wait on it.
-  if (plan.voidsBids || plan.fields.includes('format') || plan.fields.includes('multiplier'))
-    voidBids(context, auction, isSameLot && state.group.has('own_records'))
+  if (removesBids(plan)) voidBids(context, auction, keepsTelephoneBids(state, plan))
   const { durationMs: oldDurationMs, openingBid: oldOpeningBid, ordinal, section: oldSection, sellerId } = old
   state.auctions.replaceTerms(
     auction,
@@ -183,7 +185,7 @@ function publicFields({ terms: old }: Auction, { fields, terms }: EditPlan): rea
 
 /**
  * Removes every bid. The bidders keep their rows, so that they are notified and their aliases stay unique. With `keepsCalls`,
- * telephone bids stay, because their bidders decide during the call.
+ * telephone bids stay.
  */
 export function voidBids({ state }: ApplyContext, auction: Auction, keepsCalls = false): void {
   const { bidders, lot } = auction

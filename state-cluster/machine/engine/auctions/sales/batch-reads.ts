@@ -1,10 +1,11 @@
 /**
  * The reads with which a server checks a batch of lots before it changes anything.
  *
- * The server must check that its client is staff. No result depends on a hidden bid.
+ * The server must check that its client is staff. No result depends on a sealed or absentee bid.
  * Source: docs/internals/spec.md BATCH1 to BATCH3.
  */
 import {
+  added,
   count,
   flag,
   id,
@@ -28,6 +29,7 @@ import type { DomainState, Rejected } from '../../../core/domain.ts'
 import { keys, listPriceKeys } from '../../../core/keys.ts'
 import { readOfGroup } from '../../../core/read.ts'
 import { type AuctionTerms, bySchedule, privateFields } from '../commands.ts'
+import { bookGuard, refuseEmptiedBook } from '../edits/book-guard.ts'
 import { changedFields, patchTerms, termsPatch } from '../edits/patch.ts'
 import { planEdit, resolveIncrements } from '../edits/plan-edit.ts'
 import { isPastClose } from '../lifecycle.ts'
@@ -130,6 +132,7 @@ const edit = record('edit of a lot', {
   version: optional(count),
   reason: optional(text()),
   private: optional(privateFields),
+  bookGuard: added(bookGuard),
 })
 type Edit = ValueOf<typeof edit>
 
@@ -157,11 +160,12 @@ function checkEdit(state: DomainState, sale: Sale, wanted: Edit, atMs: number): 
     ...(plan?.ok ? plan.fields : listDifferences(state, before, terms)),
     ...(hasPrivate(state, auctionId, wanted.private) ? [] : ['private']),
   ]
+  const ofPlan = plan?.ok && auction ? refuseEmptiedBook(state, auction, plan, wanted.bookGuard) : plan
   // A repeated entry names the version that its first run replaced, and has nothing left to change.
   const isStale = fields.length > 0 && version !== undefined && version !== (draft ?? auction?.terms)?.version
   const refusal: Rejected | undefined = isStale
     ? { ok: false, code: 'state_changed', field: 'version' }
-    : (refusePrivate(state, auctionId, wanted.private) ?? (plan?.ok === false ? plan : undefined))
+    : (refusePrivate(state, auctionId, wanted.private) ?? (ofPlan?.ok === false ? ofPlan : undefined))
   return {
     fields,
     ...(refusal && { code: refusal.code }),

@@ -4,7 +4,7 @@
  * Input: the sale; its seller, an auctioneer or an operator; a patch; optionally the expected version, a reason,
  * and a new date, which applies before the patch.
  * Replies: sale · sale_progress · sale_not_found · not_the_seller · state_changed · terms_invalid · limit_exceeded · terms_locked ·
- * reason_required. Events: act_done; unless the sale is a draft, sale_edited and the edits of the lots that are affected.
+ * reason_required · would_void. Events: act_done; unless the sale is a draft, sale_edited and the edits of the lots that are affected.
  *
  * Invariant: the decision reads no maximum, absentee bid or sealed bid, so it is the same with and without them.
  * Source: docs/internals/spec.md DRAFT4, DRAFT5, DATE1 to DATE6, LONG4, LONG5.
@@ -20,6 +20,7 @@ import { refuse } from '../../../../core/refuse.ts'
 import { resent } from '../../../../core/requested.ts'
 import { reason } from '../../../house/acts.ts'
 import type { Auction } from '../../auction.ts'
+import { bookGuard, refuseEmptiedBook } from '../../edits/book-guard.ts'
 import { applyEdit } from '../../edits/edit-auction.ts'
 import { type EditPlan, isLocked, mayHaveHiddenBids, planEdit } from '../../edits/plan-edit.ts'
 import { isPastClose } from '../../lifecycle.ts'
@@ -104,7 +105,9 @@ export const editSaleCommand = declareCommand('edit_sale', 192, {
   endsLostBids: added(mark),
   /** The sender acts for an independent seller, so only a harmless edit keeps the hidden bids. */
   isIndependent: added(mark),
+  bookGuard: added(bookGuard),
 }).as({
+  feature: (command) => command.bookGuard && 'counted_book',
   request: {
     content: ({ endsLostBids, move, patch, saleId, version }) => [
       saleId,
@@ -263,7 +266,7 @@ function editPublished(
     if (closesAtMs === undefined ? lots.some(isNeeded) : closesAtMs <= atMs)
       return refuseField('terms_invalid', 'closesAt')
   }
-  const plans = planLots(context, sale, terms, lots, command.isIndependent)
+  const plans = planLots(context, sale, terms, lots, command)
   if (!Array.isArray(plans)) return plans
   const before = sale.terms
   replaceTerms(state, sale, terms)
@@ -321,7 +324,7 @@ function planLots(
   sale: Sale,
   terms: SaleTerms,
   lots: readonly Auction[],
-  isIndependent: true | undefined,
+  { bookGuard: guard, isIndependent }: EditSale,
 ): (readonly [Auction, EditPlan])[] | Rejected {
   const harmful = isIndependent && findVoidingSaleField(listChanges(sale.terms, terms))
   const { charges, currency } = terms
@@ -351,10 +354,11 @@ function planLots(
     const patch = { currency, ...(takesTable && { increments: newTable }) }
     const plan = planEdit(state, lot, { patch, saleTerms: terms, isIndependent }, atMs)
     if (!plan.ok) return refuseField('terms_locked', field)
-    plans.push([
-      lot,
-      voidsBids ? { ...plan, fields: [...new Set([cause, ...plan.fields])], voidsBids } : plan,
-    ])
+
+    const decided = voidsBids ? { ...plan, fields: [...new Set([cause, ...plan.fields])], voidsBids } : plan
+    const emptied = refuseEmptiedBook(state, lot, decided, guard)
+    if (emptied !== undefined) return emptied
+    plans.push([lot, decided])
   }
   return plans
 }

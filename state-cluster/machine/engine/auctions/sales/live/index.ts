@@ -16,6 +16,7 @@ declare module '../../../../core/domain.ts' {
     readonly paddle_needed: true
     readonly reserve_not_met: true
     readonly would_lower: true
+    readonly would_void: true
     readonly multiplier_mismatch: true
   }
 }
@@ -33,5 +34,6 @@ export const liveSales: Domain = {
     reserve_not_met: { code: 321, mayTurn: true },
     would_lower: { code: 322, mayTurn: true },
     multiplier_mismatch: { code: 327, mayTurn: true },
+    would_void: { code: 328, mayTurn: true },
   },
 }
