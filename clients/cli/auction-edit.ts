@@ -20,6 +20,7 @@ interface EditOptions extends TargetOptions, TermOptions, MultiplierOptions {
   readonly closingGroup?: string
   readonly lot?: string
   readonly remove?: readonly string[]
+  readonly voidWrittenBids?: true
   readonly ifVersion?: string
   readonly reason?: string
 }
@@ -57,6 +58,7 @@ export function registerEditVerb(auction: Command, io: Io): void {
       .option('--multiplier <units>', 'sell this many units to one winner, who pays the winning bid for each')
       .option('--lot <number>', 'new number of a lot in a draft sale')
       .option('--remove <term>', `remove a term (${removableText}); repeatable`, collect)
+      .option('--void-written-bids', 'confirm a change that deletes written bids')
       .option('--if-version <number>', 'change nothing unless this is still the current version')
       .option('--reason <text>', 'reason, shown to bidders; required after a bid'),
   )
@@ -108,5 +110,6 @@ function readChanges(options: EditOptions, before: AuctionView): Changes {
   const seen = mergesTerms || description !== undefined ? before.version : undefined
   const version =
     ifVersion === undefined ? seen : readInteger('--if-version', ifVersion, 1, Number.MAX_SAFE_INTEGER)
+  if (options.voidWrittenBids) changes.voidWrittenBids = true
   return { ...changes, ...(version !== undefined && { version }), ...(reason !== undefined && { reason }) }
 }

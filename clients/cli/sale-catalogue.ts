@@ -31,6 +31,7 @@ export function registerCatalogues(sale: Command, io: Io): void {
       .option('--public <column>', 'show an unknown or private column to bidders; repeatable', collect)
       .option('--private <column>', 'show a column only to staff; repeatable', collect)
       .option('--join', 'make one mixed lot of the rows that have the same number and prices')
+      .option('--void-written-bids', 'also change lots whose written bids the change deletes, without asking')
       .option('--renumber', 'add a letter to repeated lot numbers, so that a second 12 becomes 12A')
       .option(
         '--match <how>',

@@ -17,6 +17,7 @@ interface EditOptions extends TargetOptions, SaleOptions {
   readonly title?: string
   readonly currency?: string
   readonly remove?: readonly string[]
+  readonly voidWrittenBids?: true
   readonly ifVersion?: string
   readonly reason?: string
 }
@@ -56,6 +57,7 @@ export function registerSaleEdits(sale: Command, io: Io, saleText: (sale: SaleBo
   withTargetOptions(
     withSaleOptions(edit)
       .option('--remove <term>', `remove a term (${removable}); repeatable`, collect)
+      .option('--void-written-bids', 'confirm a change that deletes written bids')
       .option('--if-version <number>', 'change nothing unless this is still the current version')
       .option('--reason <text>', 'reason, shown to bidders; required after a bid'),
   )
@@ -111,5 +113,6 @@ async function readChanges(http: HouseHttp, options: EditOptions, before: SaleBo
     throw usageFailure('nothing to change: give an option such as --title')
   const version =
     ifVersion === undefined ? seen : readInteger('--if-version', ifVersion, 1, Number.MAX_SAFE_INTEGER)
+  if (options.voidWrittenBids) changes.voidWrittenBids = true
   return { ...changes, ...(version !== undefined && { version }), ...(reason !== undefined && { reason }) }
 }

@@ -447,3 +447,31 @@ it('SELLER12 warns an independent seller before an import voids hidden bids', as
   expect((await decline(1_000)).stderr).toContain('voids any sealed or absentee bids on these lots: 1')
   expect(await readViews(id)).toMatchObject([{ openingBid: 1_000 }])
 })
+
+it('EDIT9 an import deletes written bids only after a yes, or with --void-written-bids', async () => {
+  const id = await create({ mode: 'live' })
+  const token = house.operatorToken
+  await load(id, '1,Clock,100\n2,Globe,100\n3,Chest,100')
+  await house.ask(`/sales/${id}/paddles`, { token, body: { bidderId: 'bob', status: 'approved', number: 7 } })
+  for (const lot of ['1', '3'])
+    await house.ask(`/auctions/${id}:${lot}/written-bid`, { token, body: { paddle: 7, amount: 50_000 } })
+  const readBook = async () => (await house.ask(`/sales/${id}/written-bids`, { token })).body['bids']
+  const addFees = (rows: string) => save('fees.csv', `lot,title,opening,lot fee\n${rows}`)
+  const file = addFees('1,Clock,100,5\n2,Globe,100,5')
+
+  const script = await sale('import', id, file)
+  expect(script).toMatchObject({ code: 1, stderr: expect.stringContaining('--void-written-bids') })
+  expect(script.stderr).toContain('voids any sealed or absentee bids on these lots: 2')
+  expect(await readTerms(id)).toMatchObject([{ version: 1 }, { lotFee: 500 }, { version: 1 }])
+
+  const env = { MARTILLO_URL: house.server.url, MARTILLO_DATA_DIR: folder.path }
+  const answer = (word: string) =>
+    startVerb(['sale', 'import', id, file, '--token', token], env, async () => word).ended
+  expect((await answer('n')).stderr).toContain('deletes the written bids on these lots: 1')
+  expect(await readBook()).toHaveLength(2)
+  expect((await answer('y')).code).toBe(0)
+  expect(await readBook()).toMatchObject([{ lot: '3' }])
+
+  expect((await sale('import', id, addFees('3,Chest,100,5'), '--void-written-bids')).code).toBe(0)
+  expect(await readBook()).toEqual([])
+})

@@ -8,7 +8,9 @@ import { type CatalogueFile, readCatalogueFile } from '../spreadsheets/catalogue
 import { readLotNumber } from '../spreadsheets/catalogue/cell-values.ts'
 import { compareLots, type PlannedLot } from '../spreadsheets/catalogue/compare-lots.ts'
 import {
+  allowEmptiedBooks,
   type ImportPlan,
+  listBookedLots,
   listUploads,
   type PlanOptions,
   type Progress,
@@ -22,7 +24,7 @@ import { letterRepeats, withAnswers } from '../spreadsheets/catalogue/numbering.
 import { isDoubt, type Problem } from '../spreadsheets/catalogue/problems.ts'
 import { type FileLots, findLikelyLots, readLots } from '../spreadsheets/catalogue/read-lots.ts'
 import { readLotViews, readSaleLots, toSaleLot } from '../spreadsheets/catalogue/sale-lots.ts'
-import { isIndependentSale, voidsBids } from '../spreadsheets/catalogue/voided-bids.ts'
+import { voidsBids } from '../spreadsheets/catalogue/voided-bids.ts'
 import { applyFixes } from '../spreadsheets/tables/fixes.ts'
 import { tableBytesMax } from '../spreadsheets/tables/table.ts'
 import { applyChoices, type ColumnOptions, formatColumns, listColumns } from './column-table.ts'
@@ -56,6 +58,7 @@ export interface ImportOptions extends TargetOptions, ColumnOptions, FixOptions 
   readonly reason?: string
   readonly decimal?: string
   readonly openingPercent?: string
+  readonly voidWrittenBids?: true
 }
 
 function readDefaults(
@@ -243,14 +246,17 @@ export async function importCatalogue(
     printPreview(io, lots, existing, currency)
   } else {
     const planning = { defaults, existing, isQuick: !isDryRun, onProgress, photos, reason: options.reason }
-    const plan = await planImport(staff, sale, read.lots, planning).finally(() => progress.end())
+    const checked = await planImport(staff, sale, read.lots, planning).finally(() => progress.end())
+    const canAsk = io.prompt !== undefined && !target.isJson
+    const plan = canAsk || options.voidWrittenBids ? allowEmptiedBooks(checked) : checked
     report(plan)
     const unfit = await warnOfUnfitPhotos(io, plan)
     printPreview(io, plan.lots, existing, currency)
     const mayVoid = await warnOfVoiding(io, staff, plan)
+    const emptiesBook = warnOfEmptiedBooks(io, plan)
     if (!isDryRun && !target.isJson) {
       await confirmDoubts(io, notices)
-      if (mayVoid) await confirmVoiding(io)
+      if ((mayVoid || emptiesBook) && !options.voidWrittenBids) await confirmVoiding(io)
     }
 
     const done = isDryRun
@@ -323,12 +329,28 @@ async function warnOfVoiding(
   staff: HouseHttp,
   { lots, sale }: ImportPlan<PhotoFile>,
 ): Promise<boolean> {
-  const numbers = lots.filter(voidsBids).map(({ lot }) => lot)
+  if (sale.draft || !lots.some(({ outcome }) => outcome === 'changed')) return false
+
   // Only a request with a token shows the caller's permissions.
-  if (numbers.length === 0 || sale.draft || !isIndependentSale(await staff.sale(sale.id))) return false
+  const withPermissions = await staff.sale(sale.id)
+  const numbers = lots.filter((lot) => voidsBids(lot, withPermissions)).map(({ lot }) => lot)
+  if (numbers.length === 0) return false
 
   note(io, `warning: this voids any sealed or absentee bids on these lots: ${numbers.join(', ')}`)
   return true
+}
+
+/** Returns whether the import deletes written bids. */
+function warnOfEmptiedBooks(io: Io, plan: ImportPlan<PhotoFile>): boolean {
+  const numbers = listBookedLots(plan).join(', ')
+  const isAllowed = plan.lots.some(({ emptiesBook }) => emptiesBook)
+  if (isAllowed) note(io, `warning: this deletes the written bids on these lots: ${numbers}`)
+  else if (numbers !== '')
+    note(
+      io,
+      `these lots stay as they are, because they would lose their written bids: ${numbers} (to change them, add --void-written-bids)`,
+    )
+  return isAllowed
 }
 
 async function confirmVoiding(io: Io): Promise<void> {

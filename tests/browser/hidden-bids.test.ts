@@ -1,4 +1,4 @@
-/** The office warns an independent seller before an edit voids hidden bids, in Chromium. */
+/** The office asks before an edit voids hidden or written bids, in Chromium. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { apiOf } from '../../clients/core/api/index.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
@@ -65,4 +65,41 @@ test.runIf(here).each([
 
   await press(page, 'Save and void the bids')
   await expect.poll(readVersion).toBe(2)
+})
+
+async function importLotFee(page: Page): Promise<void> {
+  const buffer = Buffer.from('Lot,Title,Starting bid,Lot fee\n1,A lamp,10,5')
+  await page.getByLabel('Catalogue file').setInputFiles({ name: 'lots.csv', mimeType: 'text/csv', buffer })
+  await press(page, 'Review changes')
+  await press(page, 'Import')
+}
+
+async function editQuantity(page: Page, saleId: string): Promise<void> {
+  await page.goto(`${house.url}/#/edit/${saleId}:1`)
+  await page.getByLabel('Times the money').fill('6')
+  await press(page, 'Save')
+}
+
+test.runIf(here).each([
+  ['an import', importLotFee],
+  ["a lot's form", editQuantity],
+])('EDIT9 %s asks before it deletes written bids', async (_, edit) => {
+  const token = house.operatorToken()
+  const api = apiOf(houseHttp(house.url, token))
+  const { id } = await api.createSale({ body: { title: 'Lamps', mode: 'live' } })
+  await api.batchLots({ id, body: { lots: [{ lot: '1', title: 'A lamp', openingBid: 1_000 }] } })
+  await api.admitBidder({ id, body: { bidderId: 'bob', status: 'approved', number: 7 } })
+  await api.enterWrittenBid({ id: `${id}:1`, body: { paddle: 7, amount: 5_000 } })
+  const countEntries = async () => (await api.listWrittenBids({ id })).bids.length
+
+  const page = await openPage(token, `manage/${id}/catalogue`, {
+    viewport: screens.desktop,
+    reducedMotion: 'reduce',
+  })
+  await edit(page, id)
+  await page.getByText('It also deletes the written bids on these lots: 1.').waitFor()
+  expect(await countEntries()).toBe(1)
+
+  await press(page, 'Save and void the bids')
+  await expect.poll(countEntries).toBe(0)
 })

@@ -43,6 +43,8 @@ export interface PlannedLot<File extends Photo = Photo> {
   readonly differences: readonly Difference[]
   /** The user asked to list a withdrawn lot again, or to withdraw a listed one. */
   readonly act?: 'restore' | 'withdraw'
+  /** The change deletes the lot's written bids, and the run confirms that. */
+  readonly emptiesBook?: true
   /** The photos that were matched to the lot, uploaded before or not. */
   readonly photos: readonly File[]
   /** The problem code and the server's explanation of a refusal. */

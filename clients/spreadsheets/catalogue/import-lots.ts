@@ -45,7 +45,7 @@ const isSent = ({ act, outcome }: PlannedLot): boolean =>
   act !== 'withdraw' && (outcome === 'added' || outcome === 'changed')
 
 /** A changed lot names its version, so that an edit made since the plan is not overwritten. */
-function toEntry({ act, differences, lot, stored, terms }: PlannedLot): Fields {
+function toEntry({ act, differences, emptiesBook, lot, stored, terms }: PlannedLot): Fields {
   if (stored === undefined) return { ...terms, ...(act === 'restore' && { restore: true }) }
   const names = differences
     .map(({ field }) => field.split('.')[0] as keyof typeof terms)
@@ -54,6 +54,7 @@ function toEntry({ act, differences, lot, stored, terms }: PlannedLot): Fields {
   return {
     lot,
     version: stored.version,
+    ...(emptiesBook && { voidWrittenBids: true }),
     ...(terms.closesAt !== undefined && { opensAt, durationMs: terms.closesAt - opensAt }),
     ...Object.fromEntries(names.map((name) => [name, terms[name] ?? null])),
   }
@@ -140,6 +141,19 @@ export async function planImport<File extends Photo>(
     )
   return { ...plan, lots, errors }
 }
+
+/** Lets the run change the lots that the plan refuses because of their written bids. The user must agree before it runs. */
+export function allowEmptiedBooks<File extends Photo>(plan: ImportPlan<File>): ImportPlan<File> {
+  const lots = plan.lots.map((lot): PlannedLot<File> => {
+    const { code, detail: _, ...planned } = lot
+    return code === 'would_void' ? { ...planned, outcome: 'changed', emptiesBook: true } : lot
+  })
+  return { ...plan, lots }
+}
+
+/** The numbers of the lots whose written bids the file would delete, whether or not the plan allows that. */
+export const listBookedLots = ({ lots }: Pick<ImportPlan, 'lots'>): string[] =>
+  lots.filter(({ code, emptiesBook }) => emptiesBook || code === 'would_void').map(({ lot }) => lot)
 
 /** A refusal is an error in the file unless the lot's bids or its end are the cause. */
 const isInvalid = ({ code, outcome, stored }: PlannedLot): boolean =>

@@ -31,6 +31,15 @@ export const spanish: Readonly<Record<string, string>> = {
     'Estos vendedores ya no cuentan como personal: {0}. Sus ventas existentes conservan sus permisos hasta {1}. Avala a los que sean de tu equipo.',
   'This change could make a bid cost more. It voids the sealed or absentee bids that may have been left on the lots concerned.':
     'Este cambio podría encarecer una puja. Anula las pujas cerradas o en ausencia que pueda haber en los lotes afectados.',
+  'It also deletes the written bids on these lots: {0}.':
+    'También elimina las pujas por escrito de estos lotes: {0}.',
+  'Some of these lots have written bids, and this change deletes them. A clerk would have to enter them again.':
+    'Algunos de estos lotes tienen pujas por escrito, y este cambio las elimina. Habría que introducirlas de nuevo.',
+  'Delete the written bids': 'Eliminar las pujas por escrito',
+  'The section is saved, but the lots with written bids did not move.':
+    'La sección se ha guardado, pero los lotes con pujas por escrito no se han movido.',
+  'Someone has just entered a written bid on this lot. Import again.':
+    'Alguien acaba de introducir una puja por escrito en este lote. Vuelve a importar.',
   'Save and void the bids': 'Guardar y anular las pujas',
   'This lot has bids, so its reserve can only be removed.':
     'Este lote tiene pujas, así que su reserva solo se puede quitar.',

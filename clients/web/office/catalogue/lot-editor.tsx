@@ -32,7 +32,7 @@ import { LoadedClassChoice } from './class-fields.tsx'
 import { ClosesWithField, planGroup } from './closes-with.tsx'
 import { ConsignorField, followLot, useRegister } from './consignor-field.tsx'
 import { describeConflict, ReasonField, readReason } from './form-parts.tsx'
-import { confirmVoiding, isIndependentSale, voidsHiddenBids } from './hidden-bids.ts'
+import { confirmEdits, confirmVoiding, isIndependentSale, voidsHiddenBids } from './hidden-bids.ts'
 import { ClosingField, hasEnded, PrivateFields, PublicFields, SectionField } from './lot-fields.tsx'
 import {
   formatLot,
@@ -144,15 +144,28 @@ function isClassLocked({ format, hasBids, status }: StaffTermsBody, sale: SaleBo
   return (sale?.paddles ?? 0) > 0 && (hasBids || status !== 'open' || format !== 'english')
 }
 
-async function confirmIndependentEdit(
+interface Confirmation {
+  readonly voidWrittenBids?: true
+}
+
+/** Resolves with the fields that confirm the edit to the server, or with `undefined` if the user declines it. */
+async function confirmEdit(
   app: App,
   terms: StaffTermsBody,
   { images: _, ...changes }: Partial<LotValues>,
-): Promise<boolean> {
+  { isIndependent, sale }: ReturnType<typeof useSaleOfLot>,
+): Promise<Confirmation | undefined> {
   const patch = readLotChanges(terms, changes)
-  if (terms.hasBids && typeof patch['reserve'] === 'number')
+  if (isIndependent && terms.hasBids && typeof patch['reserve'] === 'number')
     throw new FieldError('reserve', t`This lot has bids, so its reserve can only be removed.`)
-  return !voidsHiddenBids(terms, patch) || (await confirmVoiding(app))
+
+  if (sale === undefined || terms.lot === undefined) {
+    const mayVoid = voidsHiddenBids(terms, patch, undefined, isIndependent)
+    return !mayVoid || (await confirmVoiding(app)) ? {} : undefined
+  }
+
+  const booked = await confirmEdits(app, sale, [{ lot: terms.lot, terms, patch }])
+  return booked && (booked.length > 0 ? { voidWrittenBids: true } : {})
 }
 
 function BidsWarning({ isIndependent }: { readonly isIndependent: boolean }): JSX.Element {
@@ -184,6 +197,13 @@ function EndedNotice({ hasResult }: { readonly hasResult: boolean }): JSX.Elemen
   )
 }
 
+/** The server moves the close by the change of the duration, which leaves out extensions and pauses. */
+function readDuration({ session }: App, { terms, view }: StoredLot, closesAt: string, zone: string): number {
+  const addedMs = view.closesAt - view.opensAt - (terms.durationMs ?? 0)
+  const atMs = readClosing(closesAt, zone, view.opensAt, session.serverNowMs())
+  return Math.round(atMs - view.opensAt) - addedMs
+}
+
 function EditForm({
   id,
   zone,
@@ -213,7 +233,7 @@ function EditForm({
     return current
   }
 
-  async function send(): Promise<AuctionView> {
+  async function send(confirmation: Confirmation): Promise<AuctionView> {
     await uploadNewPictures(app, images)
     const { closesAt, ...changes } = {
       ...edits.changes,
@@ -222,19 +242,14 @@ function EditForm({
     // The version does not cover private fields or the first bid, so the lot is read again.
     const current = await refresh()
     const patch = readLotChanges(current, changes)
-    if (closesAt !== undefined) {
-      // The server moves the close by the change of the duration, which leaves out extensions and pauses.
-      const now = stored.value.view
-      const addedMs = now.closesAt - now.opensAt - (current.durationMs ?? 0)
-      const atMs = readClosing(closesAt, zone, now.opensAt, app.session.serverNowMs())
-      patch['durationMs'] = Math.round(atMs - now.opensAt) - addedMs
-    }
+    if (closesAt !== undefined) patch['durationMs'] = readDuration(app, stored.value, closesAt, zone)
     if (isEmpty(patch)) return view
 
     const group = await planGroup(app.http, lotOfId(id), changes.closingGroup)
     const request = {
       ...patch,
       ...group.terms,
+      ...confirmation,
       version: current.version,
       ...readReason(reason.value, needsReason(current, patch)),
     }
@@ -251,9 +266,12 @@ function EditForm({
   async function save(): Promise<void> {
     if (uploads.value > 0) throw new InputError(t`The pictures are not ready yet. Try again in a moment.`)
     if (!showsReserve && 'multiplier' in edits.changes && !(await confirmQuantity(app))) return
-    if (isIndependent && !view.draft && !(await confirmIndependentEdit(app, terms, edits.changes))) return
+    const confirmation = view.draft
+      ? {}
+      : await confirmEdit(app, terms, edits.changes, { isIndependent, sale })
+    if (confirmation === undefined) return
 
-    const saved = await send().catch(async (error: unknown) => {
+    const saved = await send(confirmation).catch(async (error: unknown) => {
       // Other fields could overwrite a colleague's edit unseen, so they stay in the form.
       if (!isTemporary(error) || Object.keys(edits.changes).join() !== 'images') throw error
       await queuePictures(sender.ownerId, stored.value, {

@@ -8,6 +8,7 @@ import { noCharges } from '../../../../protocol/sales/charges.ts'
 import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { findSaleDefaults, findTraits, type SaleKind } from '../../../../protocol/sales/sale-kinds.ts'
 import { apiOf } from '../../../core/api/index.ts'
+import type { App } from '../../base/app.ts'
 import { InputError } from '../../base/errors.ts'
 import { isCharity, isSaleroom, organisation } from '../../base/organisation.ts'
 import { hashOf } from '../../base/route.ts'
@@ -22,7 +23,7 @@ import { useUsualRates } from '../copies/usual-rates.tsx'
 import { CollectionFields } from './collection-fields.tsx'
 import { FoldedCharges } from './folded-charges.tsx'
 import { describeConflict, ReasonField, readReason } from './form-parts.tsx'
-import { confirmVoiding, isIndependentSale } from './hidden-bids.ts'
+import { confirmEmptiedBook, confirmVoiding, isIndependentSale } from './hidden-bids.ts'
 import { KindChoice } from './sale-fields.tsx'
 import {
   AdvanceBidsField,
@@ -149,6 +150,26 @@ interface EditSaleProps {
   readonly onSaved: () => void
 }
 
+/** Whether a change of these fields voids the hidden bids that the sale's lots may have. */
+function voidsSaleBids(sale: SaleBody, fields: readonly string[]): boolean {
+  if (sale.draft || sale.paddles === 0) return false
+  if (!isIndependentSale(sale)) return fields.includes('currency')
+  return fields.includes('increments') || findVoidingSaleField(fields) !== undefined
+}
+
+/** Resolves with false if the edit would delete written bids, and the user declines that. */
+async function sendSaleEdit(app: App, { id }: SaleBody, body: HttpRequestOf<'editSale'>): Promise<boolean> {
+  const api = apiOf(app.http)
+  try {
+    await api.editSale({ id, body })
+  } catch (error) {
+    if (!isRefusal(error, 'would_void')) throw error
+    if (!(await confirmEmptiedBook(app))) return false
+    await api.editSale({ id, body: { ...body, voidWrittenBids: true } })
+  }
+  return true
+}
+
 export function EditSaleForm({ sale: first, zone, hasBids, unsaved, onSaved }: EditSaleProps): JSX.Element {
   const app = useApp()
   const stored = useSignal(first)
@@ -168,9 +189,7 @@ export function EditSaleForm({ sale: first, zone, hasBids, unsaved, onSaved }: E
     const changes = findChanges(formatSale(sale, zone), values)
     const patch = readSaleChanges(values, changes, app.session.serverNowMs())
     const isEarlier = (patch.closesAt ?? Infinity) < (sale.closesAt ?? 0)
-    const mayVoid = !sale.draft && sale.paddles > 0 && isIndependentSale(sale)
-    const isHarmless = !('increments' in patch) && findVoidingSaleField(Object.keys(patch)) === undefined
-    if (mayVoid && !isHarmless && !(await confirmVoiding(app))) return
+    if (voidsSaleBids(sale, Object.keys(patch)) && !(await confirmVoiding(app))) return
 
     if (!isEmpty(patch)) {
       const request = {
@@ -179,15 +198,14 @@ export function EditSaleForm({ sale: first, zone, hasBids, unsaved, onSaved }: E
         version: sale.version,
         ...readReason(reason.value, hasBids && needsReason(changes)),
       }
-      await apiOf(app.http)
-        .editSale({ id: sale.id, body: request })
-        .catch(async (error: unknown) => {
-          if (isEarlier && isRefusal(error, 'terms_locked')) throw refuseEarlierClose('closesAt')
-          if (isConflict(error)) stored.value = await app.http.sale(sale.id)
-          if (stored.value.version === sale.version) throw error
-          const names = Object.keys(findChanges(formatSale(sale, zone), formatSale(stored.value, zone)))
-          throw new InputError(describeConflict(names.map((name) => saleLabels[name as SaleText]).join(', ')))
-        })
+      const isSaved = await sendSaleEdit(app, sale, request).catch(async (error: unknown) => {
+        if (isEarlier && isRefusal(error, 'terms_locked')) throw refuseEarlierClose('closesAt')
+        if (isConflict(error)) stored.value = await app.http.sale(sale.id)
+        if (stored.value.version === sale.version) throw error
+        const names = Object.keys(findChanges(formatSale(sale, zone), formatSale(stored.value, zone)))
+        throw new InputError(describeConflict(names.map((name) => saleLabels[name as SaleText]).join(', ')))
+      })
+      if (!isSaved) return
       app.say(t`Saved.`, 'good')
     }
     edits.clear()

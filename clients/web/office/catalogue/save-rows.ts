@@ -10,7 +10,7 @@ import { t } from '../../base/text.ts'
 import { FieldError } from '../../base/ui/form.tsx'
 import { loadTerms } from '../../staff/catalogue.ts'
 import { describeConflict, readReason } from './form-parts.tsx'
-import { mayVoid, voidsHiddenBids } from './hidden-bids.ts'
+import { confirmEdits } from './hidden-bids.ts'
 import { type LotValues, listChangedFields, needsReason, readLotChanges } from './lot-values.ts'
 
 export interface EditedRow {
@@ -54,10 +54,16 @@ export async function saveRows(
     reason,
     ready.some(({ current, patch }) => needsReason(current, patch)),
   )
-  const voids = ready.some(({ current, patch }) => voidsHiddenBids(current, patch))
-  if (voids && !(await mayVoid(app, await app.http.sale(saleId)))) return
+  const edits = ready.map(({ current, patch }) => ({ lot: current.lot, terms: current, patch }))
+  const booked = await confirmEdits(app, await app.http.sale(saleId), edits)
+  if (booked === undefined) return
 
-  const entries = ready.map(({ current: { lot, version }, patch }) => ({ ...patch, lot, version }))
+  const entries = edits.map(({ lot, patch, terms: { version } }) => ({
+    ...patch,
+    lot,
+    version,
+    ...(booked.includes(lot) && { voidWrittenBids: true }),
+  }))
   for (const lots of splitBatches(entries, lotsPerBatchMax)) {
     const outcomes = (
       await apiOf(app.http).batchLots({ id: saleId, body: { lots, skipRefused: true, ...why } })

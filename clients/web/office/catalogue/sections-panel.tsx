@@ -2,6 +2,7 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { titleLengthMax } from '../../../../protocol/limits.ts'
+import type { LotOutcome } from '../../../../protocol/sales/lot-batch.ts'
 import { lotsPerBatchMax } from '../../../../protocol/sales/lots.ts'
 import { hasAuctioneer } from '../../../../protocol/sales/sale-kinds.ts'
 import type { SectionBody } from '../../../../protocol/sales/sections.ts'
@@ -24,7 +25,7 @@ import { Name, Panel, SelectField } from '../../staff/parts.tsx'
 import { RowButton } from '../../staff/settlement-parts.tsx'
 import { Table } from '../../staff/table.tsx'
 import { describeConflict, EditDialog, ReasonField, readReason } from './form-parts.tsx'
-import { mayVoid, voidsHiddenBids } from './hidden-bids.ts'
+import { confirmEmptiedBook, confirmVoiding, voidsHiddenBids } from './hidden-bids.ts'
 import { hasEnded } from './lot-fields.tsx'
 import { formatSection, pickLots, readSection, type SectionValues } from './section-values.ts'
 import { refuseEarlierClose } from './whole-sale.ts'
@@ -122,12 +123,15 @@ function SectionForm({ catalogue, zone, id, unsaved, retake, onClose }: FormProp
       lots.map(({ terms }) => terms.lot),
     )
     const why = readReason(reason.value, hasBids(catalogue))
-    const moved = lots.filter(({ terms }) => picked.has(terms.lot) && terms.section !== section.id)
-    const voids = moved.some(({ terms }) => voidsHiddenBids(terms, { section: section.id }))
-    if (voids && !(await mayVoid(app, sale))) return
-
     const { sections: all = [], version } = sale
     const sections = old ? all.map((one) => (one === old ? section : one)) : [...all, section]
+
+    const moved = lots.filter(({ terms }) => picked.has(terms.lot) && terms.section !== section.id)
+    const voids = moved.some(({ terms }) =>
+      voidsHiddenBids(terms, { section: section.id }, { ...sale, sections }),
+    )
+    if (voids && !(await confirmVoiding(app))) return
+
     try {
       await apiOf(app.http).editSale({ id: sale.id, body: { sections, version, ...why } })
       // If a lot cannot move, the next attempt edits this section instead of adding it again.
@@ -170,16 +174,29 @@ function SectionForm({ catalogue, zone, id, unsaved, retake, onClose }: FormProp
 }
 
 async function moveLots(
-  { http }: App,
+  app: App,
   { sale }: Catalogue,
   moves: readonly { readonly lot: string; readonly section: string }[],
   why: { readonly reason?: string },
 ): Promise<void> {
-  const refused: string[] = []
-  for (const lots of splitBatches(moves, lotsPerBatchMax)) {
-    const result = await apiOf(http).batchLots({ id: sale.id, body: { lots, skipRefused: true, ...why } })
-    refused.push(...result.lots.filter(({ outcome }) => outcome === 'refused').map(({ lot }) => lot))
+  const outcomes = new Map<string, LotOutcome>()
+  async function send(entries: typeof moves): Promise<void> {
+    for (const lots of splitBatches(entries, lotsPerBatchMax)) {
+      const result = await apiOf(app.http).batchLots({
+        id: sale.id,
+        body: { lots, skipRefused: true, ...why },
+      })
+      for (const outcome of result.lots) outcomes.set(outcome.lot, outcome)
+    }
   }
+  await send(moves)
+
+  const booked = moves.filter(({ lot }) => outcomes.get(lot)?.code === 'would_void')
+  if (booked.length > 0 && !(await confirmEmptiedBook(app)))
+    throw new FieldError('lots', t`The section is saved, but the lots with written bids did not move.`)
+  await send(booked.map((move) => ({ ...move, voidWrittenBids: true })))
+
+  const refused = [...outcomes.values()].filter(({ outcome }) => outcome === 'refused').map(({ lot }) => lot)
   if (refused.length > 0)
     throw new FieldError(
       'lots',

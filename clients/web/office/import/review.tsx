@@ -9,7 +9,9 @@ import type { SaleBody } from '../../../../protocol/sales/sale-answers.ts'
 import { apiOf } from '../../../core/api/index.ts'
 import type { PlannedLot } from '../../../spreadsheets/catalogue/compare-lots.ts'
 import {
+  allowEmptiedBooks,
   type ImportPlan,
+  listBookedLots,
   listUploads,
   type Progress,
   planImport,
@@ -28,7 +30,7 @@ import { FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { needsLotTimes } from '../../staff/catalogue.ts'
 import { Name } from '../../staff/parts.tsx'
 import { Table } from '../../staff/table.tsx'
-import { mayVoid } from '../catalogue/hidden-bids.ts'
+import { confirmVoiding } from '../catalogue/hidden-bids.ts'
 import { Findings } from '../findings.tsx'
 import { uploadPicture } from '../picture-upload.ts'
 import { nameColumn } from './column-list.tsx'
@@ -141,7 +143,7 @@ export function Review(props: ReviewProps): JSX.Element {
     const needsReason = plain.lots.some(({ code }) => code === 'reason_required')
     // The user gives the reason after seeing the changes, so a stand-in shows what a reason would allow.
     const plan = needsReason ? await planImport(http, sale, lots, { ...options, reason: 'Dry run' }) : plain
-    reviewed.value = { plan, inputs, needsReason }
+    reviewed.value = { plan: allowEmptiedBooks(plan), inputs, needsReason }
   }
 
   async function upload(file: File) {
@@ -170,7 +172,10 @@ export function Review(props: ReviewProps): JSX.Element {
     const { reason: _placeholder, ...request } = plan.request
     const text = reason.value.trim()
     if (needsReason && text === '') throw new FieldError('import-reason', t`Enter a reason.`)
-    if (plan.lots.some(voidsBids) && !(await mayVoid(app, sale))) return
+
+    const booked = listBookedLots(plan)
+    const mayVoid = booked.length > 0 || plan.lots.some((lot) => voidsBids(lot, sale))
+    if (mayVoid && !(await confirmVoiding(app, booked))) return
 
     const confirmed = { ...plan, request: { ...request, ...(needsReason && { reason: text }) } }
     try {

@@ -124,6 +124,7 @@ export function describeProblem(problem: Problem | TableError): string {
 
 export function describeRefusal({ code, detail = '', stored }: PlannedLot): string {
   if (code === 'state_changed') return t`Someone changed this lot in the meantime. Import again.`
+  if (code === 'would_void') return t`Someone has just entered a written bid on this lot. Import again.`
   if (stored !== undefined && stored.status !== 'open' && stored.status !== 'scheduled')
     return t`Bidding on this lot has ended.`
   if (code === 'terms_locked')
