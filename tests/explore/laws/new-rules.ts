@@ -1,3 +1,4 @@
+import { bookEntryRules } from './book-entries.ts'
 import { limitRules } from './limits.ts'
 
 /**
@@ -5,4 +6,4 @@ import { limitRules } from './limits.ts'
  * A story that starts before the upgrade is excused from them until then.
  * Fallback for release 0.13.0: empty this list when the next release is recorded.
  */
-export const newRules: readonly string[] = [limitRules.total]
+export const newRules: readonly string[] = [bookEntryRules.named, limitRules.total]

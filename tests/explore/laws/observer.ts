@@ -19,6 +19,7 @@ import { amountsAreTrue } from './amounts.ts'
 import { belowReserveIsTrue } from './below-reserve.ts'
 import { Unexplained } from './bills.ts'
 import { bookIsKept } from './book.ts'
+import { entryLeavesOnRequest } from './book-entries.ts'
 import { commissionChangesOnRequest, lotKeepsConsignor, purchaseKeepsTerms } from './consignors.ts'
 import type { Episode, Scene } from './episode.ts'
 import { lotLeavesOnce } from './handovers.ts'
@@ -74,6 +75,7 @@ const laws: Readonly<Record<number, readonly [name: string, ...Check[]]>> = {
     reopeningMovesNoMoneyUnseen,
     commissionChangesOnRequest,
     upgradeChangesNoAmount,
+    entryLeavesOnRequest,
   ],
   5: ['"Paid" means paid', paidMeansPaid, writtenOffIsNotRaised, paidOrderIsPaid],
   6: [

@@ -1,5 +1,6 @@
 /** Stories that are written down, because chance would seldom tell them. */
 import { bookRules } from '../laws/book.ts'
+import { bookEntryRules } from '../laws/book-entries.ts'
 import { interestRules } from '../laws/interests.ts'
 import { limitRules } from '../laws/limits.ts'
 import { addresses, isForStaff } from '../pages/addresses.ts'
@@ -190,6 +191,13 @@ const advanceBids = writeStory([
   { name: 'win', guest: 'cy' },
 ]).map((move) => ({ ...move, sale: 'spring', showsAdvanceBids: true }))
 
+/** Each lot has a written bid, and staff add a fee to two of them. They confirm only the second edit. */
+export const feeOverBook = writeStory([
+  { name: 'leaveWrittenBids', sale: 'spring', showsAdvanceBids: true },
+  { name: 'editAuction', sale: 'spring', lot: '1', fixed: { lotFee: 500, voidWrittenBids: false } },
+  { name: 'editAuction', sale: 'spring', lot: '2', fixed: { lotFee: 500, voidWrittenBids: true } },
+])
+
 /** Ann's limit does not cover all that she bids online and in writing, and she gets a new number before the sale. */
 const waitingBook = writeStory([
   { name: 'fillBook' },
@@ -306,6 +314,7 @@ export const savedStories: readonly SavedStory[] = [
     moves: winUnderBidBar,
     rules: ['the open page #/sale/ID equals a fresh one'],
   },
+  { title: 'a lot fee over written bids', moves: feeOverBook, rules: Object.values(bookEntryRules) },
   { title: 'written bids beside advance bids', moves: waitingBook, rules: Object.values(bookRules) },
   limitOverSections,
   { title: 'notices of matching lots', moves: noticesOfMatches, rules: Object.values(interestRules) },
