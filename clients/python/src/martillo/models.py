@@ -196,6 +196,7 @@ EditAuctionRequest = TypedDict("EditAuctionRequest", {
     "formatTerms": NotRequired[dict[str, float | str] | None],
     "private": NotRequired[dict[str, str] | None],
     "lot": NotRequired[str],
+    "voidWrittenBids": NotRequired[bool],
     "version": NotRequired[int],
     "reason": NotRequired[str],
 })
@@ -643,6 +644,7 @@ EditSaleRequest = TypedDict("EditSaleRequest", {
     "videoUrl": NotRequired[str | None],
     "clearMissingBids": NotRequired[bool],
     "moveAll": NotRequired[bool],
+    "voidWrittenBids": NotRequired[bool],
     "version": NotRequired[int],
     "reason": NotRequired[str],
 })
@@ -5210,14 +5212,14 @@ BatchOrdersRequest = TypedDict("BatchOrdersRequest", {
 })
 
 _BatchBody_answers3 = TypedDict("_BatchBody_answers3", {
-    "code": Literal['bid_too_low', 'bid_too_high', 'auction_not_open', 'auction_closed', 'auction_not_found', 'own_auction', 'bid_binding', 'quantity_invalid', 'no_bid', 'already_leading', 'buy_now_gone', 'amount_invalid', 'not_a_bidder', 'duplicate_request_differs', 'limit_exceeded', 'not_the_seller', 'not_paused', 'terms_invalid', 'auction_exists', 'stale_epoch', 'state_changed', 'terms_locked', 'reason_required', 'sale_not_found', 'sale_exists', 'sale_not_over', 'not_admitted', 'paddle_taken', 'bidder_blocked', 'consignor_exists', 'related_account', 'deposit_short', 'over_limit', 'not_a_lot', 'commitment_needed', 'no_commitments', 'reveal_early', 'reveal_late', 'reveal_mismatch', 'no_last_bid', 'sale_moved_on', 'paddle_needed', 'reserve_not_met', 'room_only', 'multiplier_mismatch', 'would_lower', 'invoice_not_found', 'balance_changed', 'over_balance', 'reference_used', 'market_not_found', 'book_not_found', 'account_not_found', 'asset_not_found', 'order_not_found', 'exists_already', 'account_suspended', 'book_not_open', 'price_invalid', 'price_outside_band', 'would_take', 'not_filled', 'funds_insufficient', 'set_aside', 'outcome_unknown'],
+    "code": Literal['bid_too_low', 'bid_too_high', 'auction_not_open', 'auction_closed', 'auction_not_found', 'own_auction', 'bid_binding', 'quantity_invalid', 'no_bid', 'already_leading', 'buy_now_gone', 'amount_invalid', 'not_a_bidder', 'duplicate_request_differs', 'limit_exceeded', 'not_the_seller', 'not_paused', 'terms_invalid', 'auction_exists', 'stale_epoch', 'state_changed', 'terms_locked', 'reason_required', 'sale_not_found', 'sale_exists', 'sale_not_over', 'not_admitted', 'paddle_taken', 'bidder_blocked', 'consignor_exists', 'related_account', 'deposit_short', 'over_limit', 'not_a_lot', 'commitment_needed', 'no_commitments', 'reveal_early', 'reveal_late', 'reveal_mismatch', 'no_last_bid', 'sale_moved_on', 'paddle_needed', 'reserve_not_met', 'room_only', 'multiplier_mismatch', 'would_lower', 'would_void', 'invoice_not_found', 'balance_changed', 'over_balance', 'reference_used', 'market_not_found', 'book_not_found', 'account_not_found', 'asset_not_found', 'order_not_found', 'exists_already', 'account_suspended', 'book_not_open', 'price_invalid', 'price_outside_band', 'would_take', 'not_filled', 'funds_insufficient', 'set_aside', 'outcome_unknown'],
 })
 
 _BatchBody_problems = TypedDict("_BatchBody_problems", {
     "type": str,
     "title": str,
     "status": int,
-    "code": Literal['bid_too_low', 'bid_too_high', 'auction_not_open', 'auction_closed', 'auction_not_found', 'own_auction', 'bid_binding', 'quantity_invalid', 'no_bid', 'already_leading', 'buy_now_gone', 'amount_invalid', 'not_a_bidder', 'duplicate_request_differs', 'limit_exceeded', 'not_the_seller', 'not_paused', 'terms_invalid', 'auction_exists', 'stale_epoch', 'state_changed', 'terms_locked', 'reason_required', 'sale_not_found', 'sale_exists', 'sale_not_over', 'not_admitted', 'paddle_taken', 'bidder_blocked', 'consignor_exists', 'related_account', 'deposit_short', 'over_limit', 'not_a_lot', 'commitment_needed', 'no_commitments', 'reveal_early', 'reveal_late', 'reveal_mismatch', 'no_last_bid', 'sale_moved_on', 'paddle_needed', 'reserve_not_met', 'room_only', 'multiplier_mismatch', 'would_lower', 'invoice_not_found', 'balance_changed', 'over_balance', 'reference_used', 'market_not_found', 'book_not_found', 'account_not_found', 'asset_not_found', 'order_not_found', 'exists_already', 'account_suspended', 'book_not_open', 'price_invalid', 'price_outside_band', 'would_take', 'not_filled', 'funds_insufficient', 'set_aside', 'outcome_unknown'],
+    "code": Literal['bid_too_low', 'bid_too_high', 'auction_not_open', 'auction_closed', 'auction_not_found', 'own_auction', 'bid_binding', 'quantity_invalid', 'no_bid', 'already_leading', 'buy_now_gone', 'amount_invalid', 'not_a_bidder', 'duplicate_request_differs', 'limit_exceeded', 'not_the_seller', 'not_paused', 'terms_invalid', 'auction_exists', 'stale_epoch', 'state_changed', 'terms_locked', 'reason_required', 'sale_not_found', 'sale_exists', 'sale_not_over', 'not_admitted', 'paddle_taken', 'bidder_blocked', 'consignor_exists', 'related_account', 'deposit_short', 'over_limit', 'not_a_lot', 'commitment_needed', 'no_commitments', 'reveal_early', 'reveal_late', 'reveal_mismatch', 'no_last_bid', 'sale_moved_on', 'paddle_needed', 'reserve_not_met', 'room_only', 'multiplier_mismatch', 'would_lower', 'would_void', 'invoice_not_found', 'balance_changed', 'over_balance', 'reference_used', 'market_not_found', 'book_not_found', 'account_not_found', 'asset_not_found', 'order_not_found', 'exists_already', 'account_suspended', 'book_not_open', 'price_invalid', 'price_outside_band', 'would_take', 'not_filled', 'funds_insufficient', 'set_aside', 'outcome_unknown'],
 })
 
 BatchBody = TypedDict("BatchBody", {
