@@ -158,7 +158,7 @@ test('TIMES4: a change voids the bids that were left, and a public bid fixes the
   const { bid, lot, readExposure } = await offerPanels({ mode: 'live' })
   await bid('ann', 9_00)
   await must(`${lot}/written-bid`, { paddle: 2, amount: 8_00, multiplier })
-  await must(lot, { multiplier: 200 }, { method: 'PATCH' })
+  await must(lot, { multiplier: 200, voidWrittenBids: true }, { method: 'PATCH' })
   expect(await readExposure('ann')).toBe(0)
 
   await bid('ann', 6_00, { multiplier: 200 })

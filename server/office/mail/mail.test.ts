@@ -664,7 +664,8 @@ it('NOTICE2: a new lot fee voids a written bid and keeps a telephone bid, and bo
   const { lot, paddles, sale } = await openSale([ana, bob], { mode: 'live', closesAt: undefined })
   for (const [at, kind] of ['written', 'telephone'].entries())
     await operate(`/auctions/${lot}/written-bid`, { paddle: paddles[at], kind, amount: 4_000 })
-  await operate(`/auctions/${lot}`, { lotFee: 200, reason: 'The fee was left out' }, 'PATCH')
+  const edit = { lotFee: 200, reason: 'The fee was left out', voidWrittenBids: true }
+  await operate(`/auctions/${lot}`, edit, 'PATCH')
   expect((await ana.next(/corrected/)).text).toMatch(/The fee was left out.*no longer counts/s)
   expect((await bob.next(/corregido/)).text).not.toContain('ya no cuenta')
   expect(JSON.stringify(await operate(`${sale}/written-bids`)).match(/"kind":"\w+"/g)).toEqual([

@@ -92,6 +92,5 @@ test("LIVE8 a written bid for the leader has the same reply below and above the 
 test('LIVE14 a written bid meets a reserve that lies between two increments', async () => {
   const { act } = await start('live', { reserve: 14_500 })
   await act('written-bid', { paddle: 2, amount: 14_500 })
-  await act('open')
-  expect(await act('execute-written-bid', { paddle: 2 })).toMatchObject({ price: 14_500, reserve: 'met' })
+  expect(await act('open')).toMatchObject({ price: 14_500, reserve: 'met' })
 })

@@ -314,7 +314,12 @@ export const savedStories: readonly SavedStory[] = [
     moves: winUnderBidBar,
     rules: ['the open page #/sale/ID equals a fresh one'],
   },
-  { title: 'a lot fee over written bids', moves: feeOverBook, rules: Object.values(bookEntryRules) },
+  {
+    title: 'a lot fee over written bids',
+    moves: feeOverBook,
+    refused: ['editAuction'],
+    rules: Object.values(bookEntryRules),
+  },
   { title: 'written bids beside advance bids', moves: waitingBook, rules: Object.values(bookRules) },
   limitOverSections,
   { title: 'notices of matching lots', moves: noticesOfMatches, rules: Object.values(interestRules) },
