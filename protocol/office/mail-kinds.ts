@@ -240,6 +240,7 @@ const rules = {
   WIN_REPRICED: { ...standingNotice, topic: 'other', pushesStanding: 'always' },
   BIDS_REMOVED: standingNotice,
   MAXIMUM_CUT: { ...detailsNotice, isSecret: true },
+  MAXIMUM_RESTORED: { ...detailsNotice, isSecret: true },
   LOT_CORRECTED: { ...detailsNotice, invitesBid: 'unless_correcting' },
   CONDITIONS_CORRECTED: detailsNotice,
   LOT_WITHDRAWN: standingNotice,

@@ -15,6 +15,7 @@ import { summariseEdit } from './edit-rule.ts'
 import { isOfExchange } from './exchange-rule.ts'
 import { alignGroup, endSilence, extendLot, freezePrice } from './model/deadlines.ts'
 import { countPasses } from './model/house.ts'
+import { restoreCutMaximums } from './model/limit-cuts.ts'
 import { findLeastLoaded } from './model/live-servers.ts'
 import { LongInterruptions } from './model/long-interruption.ts'
 import { LostRooms } from './model/lost-room.ts'
@@ -70,6 +71,7 @@ export class Auditor extends Model {
           this.lots.get(String(auctionId)),
           type === 'auction_extended' ? String(reason) : 'operator',
         )
+    restoreCutMaximums(this)
     commands.forEach((command, at) => {
       this.checks.hold(isSame(replies[at], expected[at]), 'the auditor agrees', () => {
         const facts = `entry ${index}, ${JSON.stringify(command)}`

@@ -13,6 +13,8 @@ export interface LoggedBid {
   max: number
   /** The maximum was cut to the price, and keeps winning a tie. */
   isCut?: boolean
+  /** `max` before the first cut. */
+  placedMax?: number
   /** The price after this bid, as long as every earlier bid still counts. */
   readonly price: number | undefined
 }

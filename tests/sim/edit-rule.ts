@@ -112,7 +112,8 @@ export function isReleased(lot: ModelLot, subject: string, atMs: number): boolea
 export function cutMaximum(lot: ModelLot, subject: string, max = lot.price as number): void {
   const sign = lot.terms.format === 'reverse' ? -1 : 1
   for (const bid of lot.log ?? [])
-    if (bid.by === subject && bid.max > max) Object.assign(bid, { max, isCut: true })
+    if (bid.by === subject && bid.max > max)
+      Object.assign(bid, { max, isCut: true, placedMax: bid.placedMax ?? bid.max })
   for (const offers of [lot.offers, lot.undo?.offers ?? []]) {
     const own = offers.find(({ bidder, reachedAt }) => bidder === subject && reachedAt > 0)
     if (own !== undefined && (own.max - max) * sign > 0) Object.assign(own, { max, reachedAt: 0.5 })

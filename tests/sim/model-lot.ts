@@ -53,6 +53,8 @@ export interface ModelLot extends TwinLot {
   wasExtended?: true
   /** The bidders who have lowered a maximum. */
   lowerers?: readonly string[]
+  /** By bidder: their limit has cut the maximum of their bid `seq`, and may restore it as far as `from`. */
+  cuts?: Map<string, { readonly from: number; readonly max: number; readonly seq: number | undefined }>
   winner: string | undefined
   hammerPrice: number | undefined
   /** Set for a Dutch auction once it opens. */

@@ -13,7 +13,7 @@ type Terms = Extract<Command, { type: 'create_sale' }>['terms']
 type Refusal = Extract<Reply, { readonly ok: false }>
 
 /** What sales need to know of a lot. */
-interface SaleLot extends TwinLot {
+export interface SaleLot extends TwinLot {
   readonly id: string
   readonly isLot?: true
   readonly terms: Extract<Command, { type: 'create_auction' }>['terms']
@@ -233,7 +233,7 @@ export class SaleBook {
   }
 
   /** What the bidder's limit leaves for each unit of this lot when its other lots count at their public prices. */
-  publicHeadroom(lot: SaleLot, subject: string): number {
+  publicHeadroom(lot: SaleLot, subject: string, isLeftOut?: (other: SaleLot) => boolean): number {
     const sale = this.ofLot(lot)
     const paddle = sale?.paddles.find(({ bidder }) => bidder === subject)
     if (sale === undefined || paddle === undefined) return Number.MAX_SAFE_INTEGER
@@ -241,7 +241,7 @@ export class SaleBook {
       if (isOver(one)) return one.winner === subject ? (one.hammerPrice ?? 0) : 0
       return !one.twin.isSealed && one.twin.highBid(one)?.bidder === subject ? (one.price ?? 0) : 0
     }
-    const others = sale.lots.filter((one) => one !== lot)
+    const others = sale.lots.filter((one) => one !== lot && !isLeftOut?.(one))
     const total = others.reduce((left, one) => left - priceOf(one) * countUnits(one), limitOf(sale, paddle))
     return Math.floor(total / countUnits(lot))
   }

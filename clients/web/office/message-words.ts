@@ -25,6 +25,7 @@ const words: Readonly<Record<MailKind | typeof signInCodeKind, string>> = {
   WIN_REPRICED: t`Correction notice`,
   BIDS_REMOVED: t`Correction notice`,
   MAXIMUM_CUT: t`Correction notice`,
+  MAXIMUM_RESTORED: t`Correction notice`,
   LOT_CORRECTED: t`Correction notice`,
   CONDITIONS_CORRECTED: t`Correction notice`,
   LOT_WITHDRAWN: t`Correction notice`,

@@ -15,6 +15,7 @@ const eventNames = new Map([
   ['terms_recorded', t`Terms of the lot`],
   ['conditions_recorded', t`Conditions of sale`],
   ['maximum_lowered', t`Maximum lowered`],
+  ['limits_applied', t`Spending limits applied`],
   ['auction_sold', t`Sold`],
   ['auction_passed', t`Unsold`],
   ['auction_cancelled', t`Cancelled`],

@@ -4,6 +4,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Sealed bid opened': 'Puja cerrada abierta',
   'Terms of the lot': 'Términos del lote',
   'Maximum lowered': 'Máximo rebajado',
+  'Spending limits applied': 'Límites de gasto aplicados',
   'Asking bid': 'Puja mínima',
   Rate: 'Porcentaje',
   'Bids go in steps': 'Las pujas van por tramos',

@@ -47,6 +47,7 @@ export type News =
   | { readonly kind: 'PADDLE_SHARED'; readonly sale: Sale; readonly partners: readonly string[] }
   | { readonly kind: 'COLLECTION_CHANGED'; readonly sale: Sale; readonly place: string | undefined }
   | { readonly kind: 'MAXIMUM_CUT'; readonly lot: Lot; readonly maxBid: UnitPrice }
+  | { readonly kind: 'MAXIMUM_RESTORED'; readonly lot: Lot; readonly maxBid: UnitPrice }
   | { readonly kind: 'LOT_CORRECTED'; readonly own: OwnBid; readonly isBlocked: boolean }
   | { readonly kind: 'CONDITIONS_CORRECTED' | 'SALE_RESCHEDULED' | 'PADDLE_SWAPPED'; readonly sale: Sale }
 
@@ -63,6 +64,7 @@ export async function findNews(source: MailSource, notice: MailNotice, nowMs: nu
   const { kind, about, recipient } = notice
   if (kind === 'OUTBID') return await findOutbid(source, notice, nowMs)
   if (kind === 'MAXIMUM_CUT') return await findCut(source, notice)
+  if (kind === 'MAXIMUM_RESTORED') return await findRestored(source, notice)
   if (kind === 'CLOSING_SOON') return await findClosingNews(source, notice, nowMs)
   if (isCallNotice(kind)) return await findCallNews(source, notice)
   if (kind === 'NEW_MATCHES' || kind === 'MATCHES_CORRECTED')
@@ -107,6 +109,16 @@ async function findCut(source: MailSource, { about, recipient }: MailNotice): Pr
   if (!you.isCapped || you.maxBid === undefined || isCalled) return undefined
   if (you.status === 'won' || lot.status === 'cancelled') return undefined
   return { news: { kind: 'MAXIMUM_CUT', lot, maxBid: you.maxBid } }
+}
+
+/** It corrects the message about a cut, so it goes out for a called lot too. A result or an outbid notice replaces it. */
+async function findRestored(source: MailSource, { about, recipient }: MailNotice): Promise<Finding> {
+  const own = await source.readOwnBid(about as AuctionId, recipient)
+  if (own === undefined) return undefined
+
+  const { auction: lot, you } = own
+  if (you.status !== 'winning' || you.isCapped || you.maxBid === undefined) return undefined
+  return { news: { kind: 'MAXIMUM_RESTORED', lot, maxBid: you.maxBid } }
 }
 
 async function findNewClose(

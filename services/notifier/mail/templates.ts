@@ -106,6 +106,9 @@ const english = {
   cut: (lot: string) => `Your spending limit lowered your bid: ${lot}`,
   readCut: (amount: string) =>
     `Your spending limit for this sale no longer covers your bid, together with the lots that you have won or lead. Your bid on this lot now counts up to ${amount}. The organisers can raise your limit.`,
+  restored: (lot: string) => `Your bid counts in full again: ${lot}`,
+  readRestored: (amount: string) =>
+    `Your spending limit for this sale covers your bid on this lot again, so it counts up to ${amount}. Please disregard any earlier message that said your limit had lowered it.`,
   leading: (lot: string) => `You are in the lead again: ${lot}`,
   readLeading:
     'The organisers have corrected the bids on this lot, and your bid leads again. If nobody beats it, you may win the lot. Please disregard any earlier message that said you had been outbid.',
@@ -219,6 +222,9 @@ const spanish: typeof english = {
   cut: (lot) => `Tu límite de gasto ha reducido tu puja: ${lot}`,
   readCut: (amount) =>
     `Tu límite de gasto en esta subasta ya no cubre tu puja junto con los lotes que has ganado o en los que vas ganando. Tu puja por este lote cuenta ahora hasta ${amount}. La organización puede aumentar tu límite.`,
+  restored: (lot) => `Tu puja vuelve a contar entera: ${lot}`,
+  readRestored: (amount) =>
+    `Tu límite de gasto en esta subasta vuelve a cubrir tu puja por este lote, que cuenta hasta ${amount}. Ignora cualquier mensaje anterior que dijera que tu límite la había reducido.`,
   leading: (lot) => `Vuelves a ir ganando: ${lot}`,
   readLeading:
     'La organización ha corregido las pujas de este lote y la tuya vuelve a ser la mejor. Si nadie la supera, puedes ganar el lote. Ignora cualquier mensaje anterior que dijera que la habían superado.',
@@ -453,6 +459,13 @@ function writeAboutLots(
   if (news.kind === 'MAXIMUM_CUT') {
     const { lot, maxBid } = news
     return about(lot, words.cut, [words.readCut(formatBid(maxBid, lot, language)), listLot(lot, [])])
+  }
+  if (news.kind === 'MAXIMUM_RESTORED') {
+    const { lot, maxBid } = news
+    return about(lot, words.restored, [
+      words.readRestored(formatBid(maxBid, lot, language)),
+      listLot(lot, []),
+    ])
   }
   if (news.kind === 'LOT_CORRECTED') {
     const { auction: lot, you } = news.own

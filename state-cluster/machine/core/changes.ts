@@ -147,13 +147,25 @@ export class Changes {
   private readonly finished = new Set<Stored>()
   /** The rows that the current entry has changed, some more than once. */
   private changed: Stored[] = []
+  private affected: Stored[] = []
   private reported: Key[] = []
   /** Takes the keys of changes that no row reports, such as those of an index or a book. */
   readonly keys: TouchedKeys = { add: (key) => void this.reported.push(key) }
 
   beginEntry(): void {
     this.changed = []
+    if (this.affected.length > 0) this.affected = []
     this.reported = []
+  }
+
+  /** Notes a row that stays as it is, although something that it depends on has changed. */
+  affect(object: Stored): void {
+    this.affected.push(object)
+  }
+
+  /** The rows that have been changed or affected since `beginEntry`, some more than once. */
+  listAffected(): Stored[] {
+    return [...this.changed, ...this.affected]
   }
 
   /** The keys of all changes since `beginEntry`. Call only between entries. */

@@ -18,6 +18,15 @@ function listEarlierPaddles({ after, before }: Scene, saleId: string, { paddle }
   return uniqBy(held, (one) => one.paddle)
 }
 
+/** The price that a paddle had already reached on the lot that is being called. It takes nothing from the paddle's other lots. */
+function sumCalledLeads({ before }: Scene, saleId: string, earlier: readonly Json[]): number {
+  const names = earlier.map(({ paddle }) => `paddle-${paddle}`)
+  const led = (before.findSale(saleId)?.lots ?? []).filter(
+    ({ highBidder, live, status }) => live && status === 'open' && names.includes(highBidder),
+  )
+  return sumBy(led, ({ multiplier = 1, price }) => price * multiplier)
+}
+
 /** Staff read a paddle's `exposure` at public prices: its purchases, and the prices of the lots that it leads. */
 export function* limitsHold(scene: Scene): Generator<Verdict> {
   for (const { id, paddles } of scene.after.realSales)
@@ -26,7 +35,7 @@ export function* limitsHold(scene: Scene): Generator<Verdict> {
       const reached = sumBy(earlier, ({ exposure }) => exposure)
       yield check(
         limitRules.total,
-        paddle.exposure <= Math.max(paddle.limit, reached),
+        paddle.exposure <= Math.max(paddle.limit + sumCalledLeads(scene, id, earlier), reached),
         `paddle ${paddle.paddle} of ${id} has gone from ${reached} to ${paddle.exposure}, and its limit is ${paddle.limit}`,
       )
     }

@@ -37,6 +37,7 @@ const kinds = {
   sectionSummary: { subject: /^You won/, states: [/The section “.*” has closed/, summaryLine] },
   outbid: { subject: /^You have been outbid/, states: [lotLink] },
   cut: { subject: /^Your spending limit lowered your bid/, states: [lotLink] },
+  restored: { subject: /^Your bid counts in full again/, states: [lotLink] },
   noWin: {
     subject:
       /not the buyer of|^Bidding is open again|^You did not win|in the lead again|^Withdrawn from sale/,

@@ -203,7 +203,8 @@ function retractBid(model: Model, lot: ModelLot, sale: ModelSale): Reply | undef
   }
   twin.meetReserve?.(lot)
   adoptLog(lot, log.slice(0, -1))
-  if (undo !== undefined) lot.floorLeader = undo.floorLeader
+  if (undo === undefined) lot.cuts?.delete(by)
+  else lot.floorLeader = undo.floorLeader
   recordRetraction(model, lot, [by], before)
   softCloseAfterCorrection(model, lot, before, asItIs.price)
   return undefined

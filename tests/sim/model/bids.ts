@@ -11,7 +11,7 @@ import type { UnitSale } from '../unit-sale.ts'
 import { applySoftClose } from './deadlines.ts'
 import { endLot } from './endings.ts'
 import { emit, emitAct, emitPrivate } from './events.ts'
-import { capLeader, findCap } from './limit-cuts.ts'
+import { capLeader, findCap, isRestorable } from './limit-cuts.ts'
 import type { Model } from './model.ts'
 import { notifyLatest } from './outbox.ts'
 
@@ -53,6 +53,7 @@ export function placeBid(
   const bids = bidsOf(lot, subject)
   const mayHaveMaximum = isFloor && before === subject && lot.floorLeader !== subject
   const cap = model.holdsLimits && before !== subject ? findCap(model, lot) : undefined
+  const restores = cap !== undefined && isRestorable(model, lot)
   const { askedFor } = lot
   // An auctioneer may take less than a full increment from the room.
   if (isFloor && lot.liveSale && priceBefore !== undefined) lot.askedFor = amount
@@ -68,8 +69,8 @@ export function placeBid(
     lot.offers.splice(bids.offers.length)
     return { ok: false, code: 'over_limit' }
   }
-  // A price beyond the leader's limit cuts their maximum first.
-  if (cap !== undefined && (lot.price as number) > cap) {
+  // A price beyond the leader's limit cuts their maximum first, and a cut whose cause has gone ends first.
+  if (cap !== undefined && (restores || (lot.price as number) > cap)) {
     putBack(lot, bids)
     lot.offers.splice(bids.offers.length)
     capLeader(model, lot)

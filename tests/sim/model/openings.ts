@@ -105,6 +105,7 @@ export function bidForAbsent(model: Model, lot: ModelLot): void {
     Math.min(amount, model.sales.publicHeadroom(lot, bidder)),
   ])
   const left = sortAbsenteeBids(lot.terms, capped)
+  const cut = capped.filter(([bidder, amount]) => amount !== lot.left.get(bidder)).map(([bidder]) => bidder)
   lot.isOpening = true
   lot.left.clear()
   for (const { bidder } of lot.offers) model.requests.leave(`bidder ${lot.id} ${bidder}`)
@@ -113,6 +114,7 @@ export function bidForAbsent(model: Model, lot: ModelLot): void {
     const command = { subject: bidder, requestId, auctionId: lot.id, amount, kind: 'max' }
     if (!placeBid(model, { type: 'place_bid', ...command } as Extract<Command, { type: 'place_bid' }>).ok)
       emitPrivate(model, lot, 'outbid', bidder, lot.price ?? lot.terms.openingBid, lot.twin.askingBid(lot))
+    else if (model.holdsLimits && cut.includes(bidder)) notify(model, lot.owner, lot)
   }
   lot.isOpening = false
   const leader = lot.twin.highBid(lot)

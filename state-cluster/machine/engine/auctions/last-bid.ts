@@ -37,3 +37,10 @@ export function beforeBid(
 export function hasBid({ auction, maxSeq, order }: Bidder): boolean {
   return auction.format.isSealed ? order > 0 : maxSeq > 0
 }
+
+/** Whether the bidder's standing bid is lower than they made it, because of their spending limit. */
+export function isCapped(bidder: Bidder): boolean {
+  const { maxBid, onLot } = bidder
+  if (onLot === undefined || !hasBid(bidder)) return false
+  return onLot.cut?.amount === maxBid || onLot.cappedBid === maxBid || onLot.capped?.amount === maxBid
+}

@@ -23,7 +23,7 @@ import { clockTimeOf, continueClock, startClock, stopClock } from './price-clock
 import { notify, publishPrivate, publishSale, stamp } from './publish.ts'
 import { followLot } from './sales/follow-lot.ts'
 import { isNextInSchedule, laterLots } from './sales/later-lots.ts'
-import { capSealedBids, listCaps } from './sales/limit-cuts.ts'
+import { capSealedBids } from './sales/limit-cuts.ts'
 import { followsSchedule, keepPlace, makeRoom } from './sales/schedule.ts'
 import { listExtendedTogether } from './sales/sections/extend-together.ts'
 import { extendsAlone, findTurn, setTurn } from './sales/turns.ts'
@@ -324,7 +324,7 @@ function end(context: ApplyContext, auction: Auction, status: AuctionStatus): vo
  * Call when an auction ends. The ledger's size is public, so only now may it show that a maximum was withdrawn or capped. A lot
  * that is reopened lists the earlier cuts again at its next end.
  */
-function recordCuts(context: ApplyContext, { bidders, format, id: auctionId }: Auction): void {
+function recordCuts(context: ApplyContext, { bidders, id: auctionId }: Auction): void {
   const { atMs, state } = context
   if (!state.ledger.isOpen) return
 
@@ -333,8 +333,8 @@ function recordCuts(context: ApplyContext, { bidders, format, id: auctionId }: A
     for (const afterSeq of withdrawals)
       context.publish({ type: 'maximum_withdrawn', auctionId, atMs, bidder: aliasOf(row), afterSeq })
 
-    // The ledger gets a sealed bid only as it counted.
-    for (const cap of format.isSealed ? [] : listCaps(row))
+    const cap = row.onLot?.capped
+    if (cap !== undefined)
       context.publish({
         type: 'maximum_lowered',
         auctionId,
@@ -344,4 +344,11 @@ function recordCuts(context: ApplyContext, { bidders, format, id: auctionId }: A
         ...cap,
       })
   }
+
+  // The event comes even with an empty list, so it does not show whether a limit has cut anything.
+  if (bidders.every(({ onLot }) => onLot?.limitChanges === undefined)) return
+  const changes = bidders.flatMap(({ id: bidderId, onLot }) =>
+    (onLot?.limitChanges ?? []).map((change) => ({ bidderId, ...change })),
+  )
+  context.publish({ type: 'limits_applied', auctionId, atMs, changes })
 }

@@ -45,17 +45,26 @@ const writtenBid = record('written bid', {
 export const lowering = record('lowered maximum', { afterSeq: count, amount: count })
 export type Lowering = ValueOf<typeof lowering>
 
+/** After the public event `afterSeq`, the leader's limit took their maximum as low as `amount`, and then up to `restoredTo`. */
+export const limitChangeShape = { afterSeq: count, amount: count, restoredTo: optional(count) }
+const limitChange = record('change by a limit', limitChangeShape)
+export type LimitChange = ValueOf<typeof limitChange>
+
 /** The extra state of a bidder on a lot. Needs the feature `sale_day`. */
 export const lotBidder = record('bidder on a lot', {
   /** The code of the public name (events.ts), if that is not the alias. */
   name: optional(count),
   written: optional(writtenBid),
-  /** The latest cut that the bidder's limit made to their maximum. Needs the feature `waiting_book`. */
+  /** The cut that the bidder's limit made at the call. Written with the feature `waiting_book`, until `counted_book`. */
   capped: added(lowering),
-  /** The cuts before that one, oldest first. Needs the feature `counted_book`. */
-  earlierCaps: added(list(lowering)),
-  /** A bid of theirs has counted in full between two rungs. Needs the feature `counted_book`. */
+  /** A bid of theirs has counted in full between two rungs. This field and those below need the feature `counted_book`. */
   hasBidInFull: added(mark),
+  /** Oldest first. Present, but perhaps empty, once their maximum has been measured against a limit. */
+  limitChanges: added(list(limitChange)),
+  /** The limit has cut the maximum of their bid `maxSeq`, and may restore it as far as `from`. */
+  cut: added(record('cut maximum', { from: count, amount: count, maxSeq: count })),
+  /** The amount for which a sealed, absentee or written bid counted, because the limit left no more. */
+  cappedBid: added(count),
 })
 export type LotBidder = ValueOf<typeof lotBidder>
 

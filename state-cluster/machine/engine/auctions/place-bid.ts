@@ -7,8 +7,8 @@
  * quantity_invalid · bid_binding · already_leading or bid_too_low · limit_exceeded · over_limit · bid.
  * Events: bid_placed; private outbid to the bidder who lost the lead, or whose bid did not take it; then
  * auction_extended by soft close, or the events of a close if the bid ends the auction.
- * Outbox entries: NEW_BID, OUTBID, MAXIMUM_CUT, and those of a close. A sealed bid produces no events or outbox
- * entries (sealed-bids.ts), except in a rank-only auction (ranks/keep-ranked.ts).
+ * Outbox entries: NEW_BID, OUTBID, MAXIMUM_CUT, MAXIMUM_RESTORED, and those of a close. A sealed bid produces no
+ * events or outbox entries (sealed-bids.ts), except in a rank-only auction (ranks/keep-ranked.ts).
  *
  * state-cluster/replica/replica.ts applies a bid once it is committed. The format, such as
  * formats/proxy-bidding.ts, sets the price. The events then go to server/engine/ws/fan-out.ts, and the
@@ -141,10 +141,10 @@ function decideBid(
   if (format.ranking !== undefined) return keepRanked(context, auction, command, decision)
   if (format.isSealed) return keepSealed(context, auction, command, decision)
 
-  // The leader's maximum is cut last, so that a refused bid changes nothing.
-  const isCut = bidder !== auction.highBidder && capBeforeRise(context, auction, decision.price)
-  const final = isCut ? format.decideBid(auction, bid) : decision
-  if (!final.isAccepted) fail('a lower maximum of the leader refuses no rival', { id: auction.id })
+  // The leader's maximum is measured last, so that a refused bid changes nothing.
+  const hasChanged = bidder !== auction.highBidder && capBeforeRise(context, auction, decision.price)
+  const final = hasChanged ? format.decideBid(auction, bid) : decision
+  if (!final.isAccepted) fail("the leader's maximum refuses no rival", { id: auction.id })
   return acceptPublicBid(context, auction, command, origin, final, via, isInFull)
 }
 

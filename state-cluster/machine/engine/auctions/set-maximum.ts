@@ -1,4 +1,4 @@
-/** The one way in which a standing maximum falls, by its bidder's wish or by their limit. Source: docs/internals/spec.md LOWER1, PADDLE12. */
+/** Changes a standing maximum without a bid, by its bidder's wish or by their limit. Source: docs/internals/spec.md LOWER1, PADDLE12. */
 import type { Amount } from '../../../../protocol/money.ts'
 import type { DomainState } from '../../core/domain.ts'
 import type { Bidder } from './auction.ts'
@@ -22,4 +22,19 @@ export function setMaximum(state: DomainState, bidder: Bidder, maxBid: Amount): 
     state.changes.touchQuietly(auction)
   }
   noteClaims(state, auction, bidder)
+}
+
+/** Gives the leader back some or all of a maximum that their limit had cut. */
+export function restoreMaximum(state: DomainState, leader: Bidder, maxBid: Amount): void {
+  const { auction } = leader
+  leader.maxBid = maxBid
+  state.changes.touch(leader)
+
+  // Only the history says which of the leader's bids is restored, so a retraction of their last bid has to read it.
+  if (auction.lot?.last?.alias === leader.alias) {
+    const { last: _, ...lot } = auction.lot
+    auction.lot = lot
+    state.changes.touchQuietly(auction)
+  }
+  noteClaims(state, auction, leader)
 }

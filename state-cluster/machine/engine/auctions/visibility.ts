@@ -11,7 +11,7 @@ import type { DomainState, Rejected, RejectionCode } from '../../core/domain.ts'
 import { type Auction, aliasOf, type Bidder } from './auction.ts'
 import { findCorrected } from './binding.ts'
 import type { ReserveStatus, Standing } from './events.ts'
-import { hasBid } from './last-bid.ts'
+import { hasBid, isCapped } from './last-bid.ts'
 import { clockTimeOf } from './price-clock.ts'
 import { findWrittenRow, hasPartyLowered } from './sales/party.ts'
 
@@ -76,7 +76,7 @@ export function standingAt(state: DomainState, bidder: Bidder): Standing {
     ...state.office.correctStanding(state, auction, bidder.id, withUnits(state, bidder)),
     ...(corrected && { corrected }),
     ...(hasPartyLowered(state, auction, bidder.id) && { hasLowered: true as const }),
-    ...(hasBid(bidder) && bidder.onLot?.capped?.amount === bidder.maxBid && { isCapped: true as const }),
+    ...(isCapped(bidder) && { isCapped: true as const }),
     ...(writtenBid !== undefined && { writtenBid }),
   }
   const rank = auction.status === 'cancelled' ? undefined : rankOf(auction, bidder)

@@ -1,7 +1,7 @@
 /**
  * The extra events that an audit needs, and the split of any event into public and secret parts.
  *
- *   dossier/AUCTION   each version of its terms, its opened sealed bids, its withdrawn and lowered maxima, and pointers to its audit events; removed with it
+ *   dossier/AUCTION   each version of its terms, its opened sealed bids, its withdrawn, lowered and cut maxima, and pointers to its audit events; removed with it
  *   conditions/SALE   each version of a published sale's conditions and charges
  *   trail/ID          pointers to the audit events of an actor, a request, or an object that is not an auction
  *
@@ -17,6 +17,7 @@ import {
   list,
   mark,
   optional,
+  record,
   text,
   type VariantOf,
 } from '../../../../lib/wire/codec.ts'
@@ -26,6 +27,7 @@ import { eventOf } from '../auctions/archive-events.ts'
 import { versionFields } from '../auctions/bid-versions.ts'
 import { ownTerms, softClose } from '../auctions/commands.ts'
 import { alias, offer } from '../auctions/events.ts'
+import { limitChangeShape } from '../auctions/lot-state.ts'
 import { charges } from '../auctions/sales/commands.ts'
 import { increments } from '../house/increments.ts'
 
@@ -78,6 +80,11 @@ const maximumLowered = ofAuction('maximum_lowered', 182, {
   amount: count,
 })
 
+/** Every change that spending limits made to the maximums of a lot's leaders. Needs the feature `counted_book`. */
+const limitsApplied = ofAuction('limits_applied', 183, {
+  changes: list(record("change of a bidder's maximum", { bidderId: id<SubjectId>(), ...limitChangeShape })),
+})
+
 const conditionsRecorded = eventOf<{ readonly saleId: SaleId }>()('conditions_recorded', 181, {
   version: count,
   currency: text(),
@@ -90,7 +97,14 @@ const conditionsRecorded = eventOf<{ readonly saleId: SaleId }>()('conditions_re
 const actFiled = ofAuction('act_filed', 178, { actAt: count })
 const actIndexed = eventOf<{ readonly trailId: string }>()('act_indexed', 179, { actAt: count })
 
-export const dossierEvents = [termsRecorded, bidUnsealed, actFiled, maximumWithdrawn, maximumLowered]
+export const dossierEvents = [
+  termsRecorded,
+  bidUnsealed,
+  actFiled,
+  maximumWithdrawn,
+  maximumLowered,
+  limitsApplied,
+]
 export const conditionsEvents = [conditionsRecorded]
 export const trailEvents = [actIndexed]
 
@@ -112,6 +126,7 @@ declare module '../../core/domain.ts' {
     readonly bid_unsealed: BidUnsealed
     readonly maximum_withdrawn: VariantOf<typeof maximumWithdrawn>
     readonly maximum_lowered: VariantOf<typeof maximumLowered>
+    readonly limits_applied: VariantOf<typeof limitsApplied>
     readonly conditions_recorded: VariantOf<typeof conditionsRecorded>
     readonly act_filed: VariantOf<typeof actFiled>
     readonly act_indexed: VariantOf<typeof actIndexed>
@@ -141,6 +156,11 @@ export function splitSecrets(event: StreamEvent): Split {
     case 'maximum_lowered': {
       const { amount, bidderId, ...open } = event
       return { open, party: { bidderId }, amount: { amount } }
+    }
+    // Whose maximum was cut is as secret as the amount.
+    case 'limits_applied': {
+      const { changes, ...open } = event
+      return { open, party: {}, amount: { changes } }
     }
     case 'terms_recorded': {
       const { reserve, sellerId, ...open } = event

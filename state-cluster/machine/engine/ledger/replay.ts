@@ -13,7 +13,12 @@ import type { SubjectId } from '../../../../protocol/ids.ts'
 import { noDeadlineMs } from '../../../../protocol/sales/sale-modes.ts'
 import type { PublicEvent, StreamEvent } from '../../core/domain.ts'
 import { isPublic } from '../../core/streams.ts'
-import { listStandingBids, type MaximumCut, resolveBids } from '../auctions/corrections/standing-bids.ts'
+import {
+  joinCuts,
+  listStandingBids,
+  type MaximumCut,
+  resolveBids,
+} from '../auctions/corrections/standing-bids.ts'
 import { type AuctionStatus, aliasNumberOf, type BidPlaced } from '../auctions/events.ts'
 import type { AuctionFacts, BidDecision, BidderFacts, Format, Hammer } from '../auctions/formats/format.ts'
 import { formatOf } from '../auctions/formats/registry.ts'
@@ -48,11 +53,16 @@ export function replayAuction(terms: TermsRecorded, events: readonly StreamEvent
       .sort((x, y) => y.amount - x.amount)
       .map((one) => [one.afterSeq, one]),
   )
+  const limitChanges = new Map(
+    events
+      .flatMap((one) => (one.type === 'limits_applied' ? one.changes : []))
+      .map((one) => [one.afterSeq, one]),
+  )
   for (const [at, event] of shown.entries()) {
     const fault =
       event.seq === at + 1
         ? (replay.step(event, shown[at + 1]) ??
-          replay.lower(lowerings.get(event.seq)) ??
+          replay.changeMaximum(lowerings.get(event.seq), limitChanges.get(event.seq)) ??
           replay.withdraw(withdrawals.get(event.seq), event.seq))
         : 'the event is missing (AUCTION3)'
     if (fault !== undefined) return { ok: false, seq: at + 1, fault }
@@ -65,9 +75,13 @@ interface Bidder extends BidderFacts {
   alias: string
   maxBid: number
   hasBidInFull?: boolean
+  /** The highest maximum that a limit has cut, unless the bidder has lowered theirs since. */
+  uncut?: number
 }
 
 type Fault = string | undefined
+type Lowered = Extract<StreamEvent, { readonly type: 'maximum_lowered' }>
+type LimitChange = Extract<StreamEvent, { readonly type: 'limits_applied' }>['changes'][number]
 type EventOf<Type> = Extract<PublicEvent, { readonly type: Type }>
 
 const aliasOf = (bidder: BidderFacts | undefined): string | undefined => (bidder as Bidder | undefined)?.alias
@@ -208,10 +222,33 @@ class Replay implements AuctionFacts {
     return undefined
   }
 
-  /** The leader lowered their maximum, after the event just replayed. */
-  lower(event: Extract<StreamEvent, { readonly type: 'maximum_lowered' }> | undefined): Fault {
-    if (event === undefined) return undefined
-    const { afterSeq, amount, bidder, bidderId } = event
+  /** The leader, their limit or both changed the maximum, after the event just replayed. */
+  changeMaximum(lowered: Lowered | undefined, change: LimitChange | undefined): Fault {
+    if (change === undefined) return lowered && this.lower(lowered)
+
+    const { highBidder: leader, price = 0 } = this
+    const cut = joinCuts(change, lowered?.amount)
+    if (leader?.id !== cut.bidderId || (lowered !== undefined && lowered.bidderId !== leader.id))
+      return 'a limit changed the maximum of a bidder who did not lead (PADDLE12)'
+
+    const uncut = Math.max(leader.uncut ?? 0, leader.maxBid)
+    if (
+      cut.amount < price ||
+      cut.amount > leader.maxBid ||
+      cut.restoredTo < cut.amount ||
+      cut.restoredTo > uncut
+    )
+      return `a limit changed the maximum of ${leader.alias} to an amount that the rules refuse (PADDLE12)`
+
+    this.cutMaximum(leader, cut.amount, change.afterSeq)
+    this.cuts.set(change.afterSeq, cut)
+    leader.maxBid = cut.restoredTo
+    leader.uncut = Math.min(uncut, lowered?.amount ?? uncut)
+    if (change.restoredTo !== undefined && this.undo?.bidder === leader) this.undo = undefined
+    return undefined
+  }
+
+  private lower({ afterSeq, amount, bidder, bidderId }: Lowered): Fault {
     const { highBidder, price = 0 } = this
     if (highBidder?.id !== bidderId) return `${bidder} lowered a maximum without leading (LOWER1)`
     if (amount < price || amount >= highBidder.maxBid)
@@ -223,6 +260,7 @@ class Replay implements AuctionFacts {
   private cutMaximum(leader: Bidder, amount: number, afterSeq: number): void {
     const { undo } = this
     leader.maxBid = amount
+    leader.uncut = amount
     this.cuts.set(afterSeq, { bidderId: leader.id, amount })
     if (undo?.bidder === leader && undo.maxBid > 0 && this.beats(undo.maxBid, amount)) undo.maxBid = amount
   }

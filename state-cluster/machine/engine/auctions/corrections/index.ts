@@ -22,6 +22,7 @@ declare module '../../../core/domain.ts' {
     readonly WIN_REPRICED: true
     readonly STANDING_CHANGED: true
     readonly MAXIMUM_CUT: true
+    readonly MAXIMUM_RESTORED: true
   }
 }
 
@@ -44,6 +45,7 @@ export const bidCorrections: Domain = {
     WIN_REPRICED: { code: 402, ...always },
     STANDING_CHANGED: { code: 403, ...always },
     MAXIMUM_CUT: { code: 404, ...always },
+    MAXIMUM_RESTORED: { code: 405, ...always },
   },
   parts: () => ({ bidRemovals: new Removals() }),
   rowKinds: [removalsKind],

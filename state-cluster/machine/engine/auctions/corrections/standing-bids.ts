@@ -83,10 +83,34 @@ export function moveBids(bids: StandingBid[], { movedSeqs = [], movedTo }: BidMo
   })
 }
 
-/** A leader withdrew or lowered a maximum. Without `amount`, it was cut to the price. */
+/** A leader withdrew or lowered a maximum, or their limit changed it. Without `amount`, it was cut to the price. */
 export interface MaximumCut {
   readonly bidderId: SubjectId
   readonly amount?: Amount
+  /** The leader's limit then gave the maximum back, as far as this. */
+  readonly restoredTo?: Amount
+}
+
+/** Joins a limit's change with a lowering after the same event. In either order, the maximum ends at the lower of the two. */
+export function joinCuts(
+  { amount, bidderId, restoredTo = amount }: MaximumCut & { readonly amount: Amount },
+  loweredTo: Amount = Number.POSITIVE_INFINITY,
+): Required<MaximumCut> {
+  return { bidderId, amount: Math.min(amount, loweredTo), restoredTo: Math.min(restoredTo, loweredTo) }
+}
+
+/** Raises the bidder's latest bid that reached `restoredTo` before any cut. `placed` has those amounts, by `seq`. */
+function restoreBid(
+  bids: StandingBid[],
+  placed: ReadonlyMap<number, Amount>,
+  { amount = 0, bidderId, restoredTo = amount }: MaximumCut,
+): StandingBid[] {
+  if (restoredTo <= amount) return bids
+
+  const restored = bids.findLast(
+    (bid) => bid.bidderId === bidderId && (placed.get(bid.seq) ?? 0) >= restoredTo,
+  )
+  return bids.map((bid) => (bid === restored ? { ...bid, amount: restoredTo } : bid))
 }
 
 /** `cuts` are by the `seq` that they followed. */
@@ -96,6 +120,7 @@ export function listStandingBids(
   cuts: ReadonlyMap<number, MaximumCut>,
 ): StandingBid[] {
   let bids: StandingBid[] = []
+  const placed = new Map<number, Amount>()
   let asked = rules.terms.openingBid
   let start = asked
   let price: Amount | undefined
@@ -105,7 +130,9 @@ export function listStandingBids(
     if (event.type === 'bid_placed') {
       const isOpening = event.atMs === openedAtMs && /^absentee-\d+$/.test(event.secret.requestId)
       if (bids.length === 0) start = asked
-      bids.push({ ...readBid(rules, event, isOpening ? undefined : asked), start, isAdvance })
+      const bid = readBid(rules, event, isOpening ? undefined : asked)
+      bids.push({ ...bid, start, isAdvance })
+      placed.set(bid.seq, bid.amount)
     } else if (event.type === 'bid_retracted') {
       const seqs = event.seqs && new Set(event.seqs)
       if (seqs)
@@ -127,12 +154,13 @@ export function listStandingBids(
     if ('askingBid' in shown) asked = shown.askingBid ?? asked
     if ('price' in shown) price = shown.price
     const cut = 'seq' in event ? cuts.get(event.seq) : undefined
-    if (cut !== undefined)
-      bids = bids.map((bid) =>
-        bid.bidderId === cut.bidderId
-          ? { ...bid, amount: weakerOf(rules.format, bid.amount, cut.amount ?? price ?? bid.amount) }
-          : bid,
-      )
+    if (cut === undefined) continue
+    const lowered = bids.map((bid) =>
+      bid.bidderId === cut.bidderId
+        ? { ...bid, amount: weakerOf(rules.format, bid.amount, cut.amount ?? price ?? bid.amount) }
+        : bid,
+    )
+    bids = restoreBid(lowered, placed, cut)
   }
   return bids
 }

@@ -12,11 +12,11 @@ import { type Auction, aliasOf, type Bidder, isUnnamed } from '../auction.ts'
 import { softCloseAfterCorrection } from '../lifecycle.ts'
 import { notify, publishPrivate, stamp } from '../publish.ts'
 import { exceedsLimitOnRestore, noteClaims } from '../sales/bidder-checks.ts'
-import { listCaps } from '../sales/limit-cuts.ts'
 import { renameLeader } from '../sales/live/leader-name.ts'
 import { askingBidAt, offeredBuyNow, visibleReserve } from '../visibility.ts'
 import {
   type BidMove,
+  joinCuts,
   listStandingBids,
   type MaximumCut,
   type Resolved,
@@ -27,12 +27,12 @@ import {
 export function listMaximumCuts({ bidders }: Auction): Map<number, MaximumCut> {
   const cuts = new Map<number, MaximumCut>()
   for (const row of bidders) {
-    const { id: bidderId, lowered = [], withdrawals = [] } = row
+    const { id: bidderId, lowered, onLot, withdrawals = [] } = row
     // If several cuts follow the same event, the lowest counts.
-    const highestFirst = listCaps(row)
-      .concat(lowered)
-      .sort((x, y) => y.amount - x.amount)
+    const highestFirst = [onLot?.capped ?? [], lowered ?? []].flat().sort((x, y) => y.amount - x.amount)
     for (const { afterSeq, amount } of highestFirst) cuts.set(afterSeq, { bidderId, amount })
+    for (const { afterSeq, ...change } of onLot?.limitChanges ?? [])
+      cuts.set(afterSeq, joinCuts({ bidderId, ...change }, cuts.get(afterSeq)?.amount))
     // A withdrawal after the same event goes further, so it replaces the lowering.
     for (const seq of withdrawals) cuts.set(seq, { bidderId })
   }
@@ -103,6 +103,9 @@ export function strikeBids(
     // Outside a sale there is no count of retractions, so this keeps an old retry from bringing a bid back.
     if (lot === undefined) bidder.withdrawals ??= []
     forgetLastRequest(state, bidder)
+    // The bid that a limit has cut may be gone, or belong to a former partner now.
+    const { cut, ...onLot } = bidder.onLot ?? {}
+    if (cut !== undefined) bidder.onLot = onLot
   }
   auction.price = price
   auction.highBidder = highBidder && auction.bidderOf(highBidder.id)

@@ -41,8 +41,8 @@ export function relist(context: ApplyContext, withdrawn: Auction, fresh: Auction
   // The new lot is no correction of the old one.
   for (const bidder of auction.bidders) {
     Object.assign(bidder, { binding: undefined, withdrawals: undefined, lowered: undefined })
-    const { capped, earlierCaps: _, hasBidInFull, ...onLot } = bidder.onLot ?? {}
-    if (capped !== undefined || hasBidInFull) bidder.onLot = onLot
+    const { capped, cappedBid, cut, hasBidInFull, limitChanges, ...onLot } = bidder.onLot ?? {}
+    if ((capped ?? cappedBid ?? cut ?? hasBidInFull ?? limitChanges) !== undefined) bidder.onLot = onLot
   }
   keepFirstVersion(context, auction)
   const revision = { version: version + 1, corrections: [], reserveCuts: 0, relistedSeq: auction.seq + 1 }

@@ -149,12 +149,16 @@ export function exposureOf({ party }: Paddle, without?: Auction): Amount {
  * Like `exposureOf`, but at public prices: what the bidder has won, plus the current price of each lot that it leads. Hidden
  * maxima, sealed bids and absentee bids do not count. Costs O(the bidder's open lots).
  */
-export function publicExposureOf({ party }: Paddle, without?: Auction): Amount {
+export function publicExposureOf(
+  { party }: Paddle,
+  without?: Auction,
+  isLeftOut?: (lot: Auction) => boolean,
+): Amount {
   let exposure = 0
   for (const { bidderId, claims, won } of party) {
     exposure = addCapped(exposure, won)
     for (const auction of claims.keys())
-      if (auction !== without && auction.highBidder?.id === bidderId)
+      if (auction !== without && auction.highBidder?.id === bidderId && !isLeftOut?.(auction))
         exposure = addCapped(exposure, computeLotTotal(auction.terms, auction.price ?? 0))
   }
   return exposure
@@ -210,14 +214,18 @@ export function noteClaims(
     const change = claim - (paddle.claims.get(auction) ?? 0)
     paddle.claims.set(auction, claim)
     changeClaimed(changes.keys, paddle, change)
+
+    if (auction.bidderOf(paddle.bidderId)?.onLot?.cut !== undefined) sales.noteCut(paddle)
+    sales.measureAgain(paddle)
   }
 }
 
 /** Removes an ended lot from the paddle's open claims. */
-export function dropClaim({ changes }: DomainState, paddle: Paddle, auction: Auction): void {
+export function dropClaim({ changes, sales }: DomainState, paddle: Paddle, auction: Auction): void {
   const claim = paddle.claims.get(auction) ?? 0
   paddle.claims.delete(auction)
   changeClaimed(changes.keys, paddle, -claim)
+  sales.measureAgain(paddle)
 }
 
 /** The sum stops at the largest amount. Beyond it, rounding would make a restored replica differ from a running one. */

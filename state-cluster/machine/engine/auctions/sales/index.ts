@@ -15,6 +15,7 @@ import { paddleGiven, saleChanged } from './commands.ts'
 import { createSaleCommand } from './create-sale.ts'
 import { depositEvents, lotEvents, paddleEvents, saleEvents, undoneEvents } from './events.ts'
 import { keepOrderAfterFailure } from './keep-order.ts'
+import { restoreCutMaximums } from './limit-cuts.ts'
 import { SaleLoader } from './loader.ts'
 import { lotKind } from './lot-row.ts'
 import { paddleCommands } from './paddles.ts'
@@ -102,6 +103,7 @@ export const sales: Domain = {
     alignChangedGroups(context)
     keepOrderAfterFailure(context)
     pauseOpenedLots(context)
+    restoreCutMaximums(context)
   },
   violations: violationsOfSales,
 }

@@ -20,12 +20,16 @@ import { publishPrivate } from '../publish.ts'
 import { askingBidAt } from '../visibility.ts'
 import { absenteeRequestId } from './absentee-bids.ts'
 import { capToLimit, noteClaims } from './bidder-checks.ts'
+import { noteCappedBid } from './limit-cuts.ts'
+import { findOwnRow } from './party.ts'
 
 export interface AbsenteeBid {
   readonly bidder: Bidder
   readonly amount: Amount
   /** `written`: from the book. `absentee`: the bidder's own maximum. */
   readonly origin: 'absentee' | 'written'
+  /** The bidder's limit leaves only `amount` of the bid. */
+  readonly isCut?: boolean
 }
 
 /**
@@ -70,8 +74,8 @@ export function placeAbsenteeBids(context: ApplyContext, auction: Auction): void
   }
   noteClaims(state, auction, ...bidders)
   const isTogether = state.group.has('first_run_fixes')
-  for (const { amount, bidder, origin } of isTogether ? arrangeBids(context, auction, bids) : bids)
-    placeAbsenteeBid(context, bidder, amount, isTogether ? origin : 'bidder')
+  for (const { amount, bidder, isCut, origin } of isTogether ? arrangeBids(context, auction, bids) : bids)
+    placeAbsenteeBid(context, bidder, amount, isTogether ? origin : 'bidder', isCut)
   tellLeader(context, auction)
 }
 
@@ -81,12 +85,14 @@ export function placeAbsenteeBid(
   bidder: Bidder,
   amount: Amount,
   origin: AbsenteeBid['origin'] | 'bidder',
+  isCut = false,
 ): void {
   const { auction } = bidder
   const { id: auctionId, terms } = auction
   const requestId = absenteeRequestId(bidder.alias)
   const bid = { type: 'place_bid', subject: bidder.id, requestId, auctionId, amount, kind: 'max' } as const
   const isPlaced = placeBid(context, { ...bid, seen: pickMultiplier(terms) }, origin).ok
+  if (isPlaced && isCut) noteCappedBid(context, findOwnRow(context.state, auction, bidder.id) ?? bidder)
 
   const keepsLead = bidder === auction.highBidder && context.state.group.has('waiting_book')
   if (isPlaced || keepsLead) return
@@ -121,7 +127,7 @@ export function arrangeBids(
       const amount = capToLimit(state, auction, bidder.id, maximum)
       const isInFull = origin === 'written' && countsBetweenRungs(state, auction, amount)
       const alone = auction.format.decideBid(withoutBids, { bidder, amount, kind: 'max', atMs, isInFull })
-      return { bidder, amount, origin, counted: alone.isAccepted ? alone.maxBid : 0 }
+      return { bidder, amount, origin, isCut: amount < maximum, counted: alone.isAccepted ? alone.maxBid : 0 }
     })
     .sort((x, y) => x.counted - y.counted || y.amount - x.amount)
 }

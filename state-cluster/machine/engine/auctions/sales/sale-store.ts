@@ -52,6 +52,8 @@ class BlockRow extends Stored {
 const placeOfId = (id: AuctionId): string => placeOfLot(id.slice(id.indexOf(':') + 1))
 
 export class Sales {
+  /** Whether any paddle has `mayHaveCut`. */
+  mayHaveCuts = false
   private readonly byId = new Map<SaleId, Sale>()
   /** By `place`. */
   private readonly places = new OrderedSet<string>()
@@ -71,6 +73,16 @@ export class Sales {
   constructor(changes: Changes) {
     this.changes = changes
     this.dropped = new DroppedRows(changes)
+  }
+
+  noteCut(paddle: Paddle): void {
+    paddle.mayHaveCut = true
+    this.mayHaveCuts = true
+  }
+
+  /** Call when a paddle's limit may leave more than before, but its row stays as it is (limit-cuts.ts). */
+  measureAgain(paddle: Paddle): void {
+    if (this.mayHaveCuts) this.changes.affect(paddle)
   }
 
   get size(): number {

@@ -470,6 +470,8 @@ export class Paddle extends Stored {
   readonly claims = new Map<Auction, Amount>()
   /** The sum of `claims`, kept so that a bid's limit check need not add up all lots. */
   claimed = 0
+  /** Whether a limit may have cut one of the bidder's maximums. It only saves work, so replicas need not agree. */
+  mayHaveCut = false
 
   constructor(sale: Sale, place: number, fields: PaddleFields) {
     super()

@@ -195,7 +195,10 @@ function endLostBids(context: ApplyContext, sale: Sale, command: EditSale): Repl
   return done
 }
 
-function replaceTerms({ changes }: DomainState, sale: Sale, terms: SaleTerms): void {
+function replaceTerms({ changes, sales }: DomainState, sale: Sale, terms: SaleTerms): void {
+  const changesLimits = terms.limit !== sale.terms.limit || terms.deposit !== sale.terms.deposit
+  if (changesLimits) for (const paddle of sale.paddles) sales.measureAgain(paddle)
+
   sale.terms = terms
   sale.version++
   changes.touch(sale)

@@ -26,10 +26,10 @@ export function callBook(context: ApplyContext, auction: Auction): void {
   capLeader(context, auction)
 
   const bids = arrangeBids(context, auction, takeWaitingBids(state, auction), beforeBids(auction))
-  for (const { amount, bidder, counted } of bids) {
+  for (const { amount, bidder, counted, isCut } of bids) {
     const own = findOwnRow(state, auction, bidder.id) ?? bidder
     if (hasBid(own) && counted <= own.maxBid) continue
-    placeAbsenteeBid(context, own, amount, 'written')
+    placeAbsenteeBid(context, own, amount, 'written', isCut)
     forgetLastRequest(state, own)
   }
 
