@@ -143,7 +143,7 @@ test('ADVANCE8: a bidder is asked to bid again only once the price has reached t
   expect(cy.countMail()).toBe(1)
 })
 
-test("PADDLE12: a bidder is mailed when a win cuts their maximum, and the staff's list of messages leaves that out", async () => {
+test("PADDLE12: a bidder is mailed when their maximum is cut or restored, and the staff's list of messages leaves that out", async () => {
   const id = await createSale({ showsAdvanceBids: true, limit: 100_000 })
   const cy = await addGuest(id)
   await cy.bid(2, 90_000)
@@ -152,7 +152,13 @@ test("PADDLE12: a bidder is mailed when a win cuts their maximum, and the staff'
   await send(`POST /auctions/${id}:1/hammer`, { unlessReconnecting: false })
 
   expect((await cy.next(/^Your spending limit lowered your bid/)).text).toContain('counts up to $200.00')
-  expect(JSON.stringify(await send(`GET /people/${cy.id}/messages`))).not.toContain('MAXIMUM_CUT')
+
+  await send(`POST /auctions/${id}:1/reopen`, { reason: 'Too early' })
+  expect((await cy.next(/^Your bid counts in full again/)).text).toContain('counts up to $900.00')
+
+  await send(`POST /auctions/${id}:1/hammer`, { unlessReconnecting: false })
+  expect((await cy.next(/^Your spending limit lowered your bid/)).text).toContain('counts up to $200.00')
+  expect(JSON.stringify(await send(`GET /people/${cy.id}/messages`))).not.toContain('MAXIMUM_')
 })
 
 test('ADVANCE1: a copy of the sale shows advance bids too, and has none of the old ones', async () => {

@@ -3,7 +3,8 @@ import type { AuctionId } from '../../../protocol/ids.ts'
 import type { EntryTuple } from '../commands.ts'
 import type { Reply } from '../core/domain.ts'
 import { type AuctionTerms, bySchedule } from '../engine/auctions/commands.ts'
-import { lot } from './room.ts'
+import type { SaleTerms } from '../engine/auctions/sales/commands.ts'
+import { lot, saleId } from './room.ts'
 import { startMs } from './sale.ts'
 import { dayMs, type Guest, paddles, Saleroom } from './saleroom.ts'
 
@@ -11,11 +12,15 @@ export const on = (number: number): { auctionId: AuctionId } => ({ auctionId: lo
 
 /** Cy's limit is $1,000. Lot 1 is live, and lots 2 and 3 are open at the silent tables. The methods take and return dollars. */
 export class LimitRoom extends Saleroom {
-  constructor(ofSilentLots: Partial<AuctionTerms> = {}) {
+  constructor(ofSilentLots: Partial<AuctionTerms> = {}, ofSale: Partial<SaleTerms> = {}) {
     const times = { opensAtMs: startMs, closesAtMs: startMs + 8 * dayMs }
     super(
       {},
-      { allowsLowerMaximum: true, sections: [{ id: 'tables', title: 'Tables', mode: 'silent', ...times }] },
+      {
+        allowsLowerMaximum: true,
+        sections: [{ id: 'tables', title: 'Tables', mode: 'silent', ...times }],
+        ...ofSale,
+      },
     )
 
     const terms = {
@@ -43,6 +48,25 @@ export class LimitRoom extends Saleroom {
     this.send('hammer_lot', on(number))
   }
 
+  /** The clerk sells the room's bid on lot 1 to Cy. */
+  hammerToCy(dollars: number): void {
+    this.send('open_lot')
+    this.takeFromRoom(dollars)
+    this.send('hammer_lot', { paddle: paddles.cy })
+  }
+
+  sendToBook(type: string, fields: object): Reply {
+    return this.send(type, { bookId: saleId, reason: 'A mistake', ...fields })
+  }
+
+  /** Corrects or cancels the latest purchase. */
+  changePurchase(type: 'correct_purchase' | 'cancel_purchase', fields: object = {}): Reply {
+    const purchase = this.state.past
+      .eventsOf('billing', saleId)
+      .findLast((event) => event.type === 'purchase_recorded')
+    return this.sendToBook(type, { purchaseId: purchase?.id, ...fields })
+  }
+
   /** Cy's own maximum. */
   findMaximum(number: number): number {
     return (this.standing('cy', on(number).auctionId).maxBid ?? 0) / 100
@@ -56,7 +80,10 @@ export class LimitRoom extends Saleroom {
   }
 }
 
-/** A win cuts two maximums, and a rival's bid cuts one of them again. Then the price passes a written bid, and a sealed bid is cut. */
+/**
+ * A win cuts two maximums, and a rival's bid cuts one of them again. A lower price restores a part. Then the
+ * price passes a written bid, and a sealed bid is cut.
+ */
 export function playHeldLimits(): EntryTuple[] {
   const room = new LimitRoom()
   room.lot('4', { openingBid: 10_000, usesHouseIncrements: true })
@@ -67,6 +94,7 @@ export function playHeldLimits(): EntryTuple[] {
   room.winLiveLot(600)
   room.bidOn(2, 'bob', 280)
   room.bidOn(3, 'bob', 280)
+  room.changePurchase('correct_purchase', { price: 55_000 })
 
   room.bidOn(4, 'di', 150)
   room.write('di', 300, 'written', on(4))
