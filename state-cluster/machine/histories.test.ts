@@ -840,7 +840,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-held-lots': playHolds,
   'v1-kept-results': playKeptResults,
   'v1-consignor-texts': playConsignorTexts,
-  'v1-held-limits': playHeldLimits,
+  'v1-held-limits': () => withFeatures(featureNumbers.counted_book, playHeldLimits),
   'v1-lasting-holds': playLastingHolds,
   'v1-simulation-undo': playSimulationUndo,
   'v1-handovers': () => withFeatures(42, playHandovers),
