@@ -18,8 +18,8 @@ export const injectedBugs = {
   regainedLeadIsNotMailed: dropMail('STANDING_CHANGED'),
   winIsReworded: [/`Winning bid: /, "IS_ON ? 'Hammer price: ' + amount : $&"],
   topBidIsTheMaximum: [
-    /isSecret: lot\.terms\.hidesReserve/,
-    '...(IS_ON && { price: highBidder.maxBid }), $&',
+    /isSecret: terms\.hidesReserve/,
+    '...(IS_ON && highBidder && { price: highBidder.maxBid }), $&',
   ],
   practiceCallsWebhooks: [/(?<== published\.entry;\s+if \()isPractice\(auctionId\)/, '$& && !IS_ON'],
   linkIsNotMailed: dropMail('PADDLE_SHARED'),
