@@ -75,7 +75,7 @@ describe('a spending limit', () => {
   })
 
   it('PADDLE12: marks a secret absentee bid that is cut at the call', () => {
-    const room = new LimitRoom({}, { showsAdvanceBids: undefined })
+    const room = new LimitRoom({}, { showsAdvanceBids: false })
     room.lot('4', { openingBid: 10_000, usesHouseIncrements: true })
     room.bidOn(4, 'cy', 900)
     room.winLiveLot(820)
