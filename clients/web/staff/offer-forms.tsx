@@ -213,14 +213,15 @@ interface LotFormProps {
 
 /** Whom to call about a lot that is below its reserve. */
 export function TopBid({ lot: { terms, top } }: Pick<LotFormProps, 'lot'>): JSX.Element | undefined {
+  if (top === undefined) return undefined
+
+  const amount = bidMoney(top.price, { currency: terms.currency, multiplier: top.quantity })
   return (
-    top && (
-      <div class="top-bid">
-        <p>{t`Top bid: ${bidMoney(top.price, { currency: terms.currency, multiplier: top.quantity })}`}</p>
-        <Name name={nameBidder(top)} />
-        <Contact {...top} />
-      </div>
-    )
+    <div class="top-bid">
+      <p>{t`Top bid: ${top.onBook ? t`${amount} on the book` : amount}`}</p>
+      <Name name={nameBidder(top)} />
+      <Contact {...top} />
+    </div>
   )
 }
 

@@ -156,12 +156,13 @@ export type SecondChanceBody = z.infer<typeof secondChanceBody>
 const belowReserveLot = z.strictObject({
   lot: z.string(),
   price: unitPrice.describe(
-    "The lot's public price for one unit, which may be below the bidder's maximum. The opening bid if only the book has a bid",
+    "The top bid for one unit. Without `onBook` it is the public price, which may be below the bidder's maximum",
   ),
-  writtenBid: unitPrice
+  onBook: z
+    .literal(true)
     .exactOptional()
     .describe(
-      'Before the call: the most that the book will bid, if that is above the public price. Needs `desk.read`',
+      'The price and the bidder are those of a written or cover bid that waits for the call. Needs `desk.read`',
     ),
   quantity: count,
   bidderId: subjectId.exactOptional().describe('Absent for a bid from the room without a paddle'),

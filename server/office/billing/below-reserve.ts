@@ -28,14 +28,14 @@ export async function listBelowReserve(
     const bidders = shown.flatMap(({ bidder }) => bidder ?? [])
     const holders = await readPaddleHolders({ cluster, orderDesk }, staff, saleId, bidders)
 
-    const lots = shown.map(({ bidder, lot, offerRefusal, price, quantity, writtenBid }): BelowReserveLot => {
-      const bids = { lot, price, quantity, ...(writtenBid !== undefined && { writtenBid }) }
-      if (bidder === undefined) return bids
+    const lots = shown.map(({ bidder, isOnBook, lot, offerRefusal, price, quantity }): BelowReserveLot => {
+      const bid = { lot, price, quantity, ...(isOnBook && { onBook: isOnBook }) }
+      if (bidder === undefined) return bid
       const { disclosure: _, ...holder } = bidder
       const contact = pickContact(holders.get(bidder.bidderId))
       // `over_limit` compares the reserve with a limit that staff can set, so it would reveal the reserve.
       const preview = seesReserves && offerRefusal !== undefined && { offerRefusal }
-      return { ...bids, ...holder, ...contact, ...preview }
+      return { ...bid, ...holder, ...contact, ...preview }
     })
     return { ...page, lots }
   })

@@ -11,25 +11,35 @@ const isUndecided = ({ status }: Json): boolean => ['scheduled', 'open', 'paused
 
 const hasLowBid = ({ price, reserve }: Json): boolean => reserve === 'not_met' && price !== null
 
-/** Whether the lot waits for its call with an entry in the book that reaches the reserve. */
-async function hasCoveringBook({ stage }: Scene, { id, status }: Json): Promise<boolean> {
+/** Whether the lot waits for its call with an entry in the book that reaches `least`, by default the reserve. */
+async function hasCoveringBook({ stage }: Scene, { id, status }: Json, least?: number): Promise<boolean> {
   if (status !== 'scheduled') return false
   const { reserve, writtenBids } = (await stage.deployment.read(`/auctions/${id}/desk`)).body
-  return writtenBids.some(({ amount }: Json) => amount >= reserve)
+  return writtenBids.some(({ amount }: Json) => amount >= (least ?? reserve))
 }
 
-function* checkListed(scene: Scene, sale: SaleView, entry: Json): Generator<Verdict> {
+async function* checkListed(scene: Scene, sale: SaleView, entry: Json): AsyncGenerator<Verdict> {
   const id = `${sale.id}:${entry.lot}`
   const lot = sale.lots.find((one) => one.id === id) ?? {}
   const isSold = sale.purchases.some((one) => one.auctionId === id && isLive(one) && one.via !== 'second_one')
   yield check(
     'a lot that is listed below its reserve can still be sold',
-    (hasLowBid(lot) || (lot.price === null && entry.writtenBid !== undefined)) &&
+    (hasLowBid(lot) || (lot.price === null && entry.onBook === true)) &&
       (isUndecided(lot) || lot.status === 'passed') &&
       !isSold &&
       lot.relistedAs === undefined,
     `${id} is ${lot.status} with its reserve ${lot.reserve}, sold: ${isSold}, relisted as ${lot.relistedAs}`,
   )
+
+  // A spending limit can keep the listed amount below the entry's.
+  if (entry.onBook) {
+    yield check(
+      'a top bid on the book is an entry above the public price',
+      entry.price > (lot.price ?? 0) && (await hasCoveringBook(scene, lot, entry.price)),
+      `${id} stands at ${lot.price}, and is listed at ${entry.price} on the book`,
+    )
+    return
+  }
 
   const hasHigherMaximum = [...scene.past, scene]
     .flatMap(({ acts }) => acts)
@@ -38,7 +48,7 @@ function* checkListed(scene: Scene, sale: SaleView, entry: Json): Generator<Verd
     hasHigherMaximum
       ? 'the list of lots below their reserves reveals no maximum'
       : 'the list of lots below their reserves has the public price',
-    entry.price === (lot.price ?? lot.openingBid),
+    entry.price === lot.price,
     `${id} stands at ${lot.price}, and is listed at ${entry.price}`,
   )
 }

@@ -99,7 +99,7 @@ function matchLot(search: string, register: Register): (lot: UnsoldLot) => boole
 function describeTopBid({ top, view }: UnsoldLot): string {
   const bids = [
     view.price !== null && unitMoney(view.price, view),
-    top?.writtenBid !== undefined && t`${unitMoney(top.writtenBid, view)} on the book`,
+    top?.onBook && t`${unitMoney(top.price, view)} on the book`,
   ]
   return bids.filter(Boolean).join(' · ')
 }

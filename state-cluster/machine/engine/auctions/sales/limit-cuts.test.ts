@@ -312,17 +312,17 @@ describe('the book before the call', () => {
 
     room.admit('cy', 'approved', 35_000)
     expect(listBelowReserve(room)).toMatchObject([
-      { price: 10_000, writtenBid: 35_000, bidder: { bidderId: 'ann' } },
+      { price: 35_000, isOnBook: true, bidder: { bidderId: 'cy' } },
     ])
     room.admit('cy', 'blocked')
-    expect(listBelowReserve(room).map(({ writtenBid }) => writtenBid)).toEqual([undefined])
+    expect(listBelowReserve(room)).toMatchObject([{ price: 10_000, bidder: { bidderId: 'ann' } }])
   })
 
   it('RESALE10: puts a lot on that list, but only for staff who may read the book', () => {
     const room = new Saleroom({ reserve: 40_000 })
     room.write('cy', 300)
     expect(listBelowReserve(room)).toMatchObject([
-      { price: 10_000, writtenBid: 30_000, bidder: { bidderId: 'cy' } },
+      { price: 30_000, isOnBook: true, bidder: { bidderId: 'cy' } },
     ])
     expect(listBelowReserve(room, {})).toEqual([])
   })

@@ -43,8 +43,8 @@ const topBid = message('top bid', {
   bidder: optional(message('top bidder', { bidderId: id<SubjectId>(), paddle: optional(count), disclosure })),
   /** The code with which an offer to that bidder at the reserve would be refused, once the lot has ended. */
   offerRefusal: added(id()),
-  /** The most that the book will bid at the call, if that is above the public price. */
-  writtenBid: added(count),
+  /** The price and the bidder are those of an entry that waits in the book, above the public price. */
+  isOnBook: added(mark),
 })
 
 interface BookBid {
@@ -104,18 +104,18 @@ export const belowReserve = readOfGroup({
       const written = withBook && findBookBid(state, lot)
       if (written === undefined ? highBidder === undefined : written.amount >= (terms.reserve ?? 0)) return []
 
-      const bidderId =
-        highBidder === undefined ? written?.bidderId : isUnnamed(highBidder) ? undefined : highBidder.id
+      const leaderId = highBidder === undefined || isUnnamed(highBidder) ? undefined : highBidder.id
+      const bidderId = written?.bidderId ?? leaderId
       return {
         lot: lotOfId(lot.id)?.number ?? '',
-        price: lot.price ?? terms.openingBid,
+        price: written?.amount ?? (lot.price as Amount),
         quantity: countLotUnits(book, lot),
         isSecret: terms.hidesReserve === true && !lot.hasEnded,
         ...(bidderId !== undefined && {
           bidder: { bidderId, ...holderIn(book, bidderId) },
           ...previewOffer(state, book, lot, bidderId),
         }),
-        ...(written && { writtenBid: written.amount }),
+        ...(written && { isOnBook: true as const }),
       }
     })
     return { lots, ...page.next }
