@@ -143,6 +143,30 @@ test('ADVANCE8: a bidder is asked to bid again only once the price has reached t
   expect(cy.countMail()).toBe(1)
 })
 
+test.each([
+  ['a lower reserve takes the price past it', 'PATCH', '', { reserve: 80_000, reason: 'Agreed' }, '$800.00'],
+  ['staff withdraw it', 'POST', '/withdraw-written-bid', { paddle: 1 }, '$220.00'],
+  ['staff lower it', 'POST', '/written-bid', { paddle: 1, amount: 22_000, mayLower: true }, '$220.00'],
+])(
+  'ADVANCE8: the mail that a written bid held back is sent when %s',
+  async (_, method, path, body, price) => {
+    const id = await createSale({ showsAdvanceBids: true })
+    await send(`PATCH /auctions/${id}:1`, { reserve: 100_000 })
+    const cy = await addGuest(id)
+    const ann = await addGuest(id)
+    const bob = await addGuest(id)
+    await cy.bid(1, 15_000)
+    await send(`POST /auctions/${id}:1/written-bid`, { paddle: 1, amount: 50_000 })
+    await ann.bid(1, 90_000)
+    await bob.bid(1, 20_000)
+    await bob.next(/^You have been outbid/)
+    expect(cy.countMail()).toBe(0)
+
+    await send(`${method} /auctions/${id}:1${path}`, body)
+    expect((await cy.next(/^You have been outbid/)).text).toContain(`Current bid: ${price}`)
+  },
+)
+
 test("PADDLE12: a bidder is mailed when their maximum is cut or restored, and the staff's list of messages leaves that out", async () => {
   const id = await createSale({ showsAdvanceBids: true, limit: 100_000 })
   const cy = await addGuest(id)

@@ -5,7 +5,8 @@
  * reason. Replies: auction · auction_not_found · not_the_seller · state_changed, then those of plan-edit.ts and
  * book-guard.ts, checked in this order.
  * Events: auction_edited; for a lot, lot_edited; the events of an opening if the edit opens the auction; act_done.
- * A patch that changes nothing has no version and no event. Outbox entries: LOT_REWORDED for a new title or new tags.
+ * A patch that changes nothing has no version and no event. Outbox entries: LOT_REWORDED for a new title or new tags;
+ * OUTBID if a lower reserve takes the price to a written bid.
  *
  * Source: docs/internals/spec.md EDIT1 to EDIT7, EDIT9.
  */
@@ -33,6 +34,7 @@ import { tellSale } from '../sales/follow-lot.ts'
 import { capBeforeRise } from '../sales/limit-cuts.ts'
 import { hasWaitingBook, keepBookWaiting } from '../sales/live/book-entries.ts'
 import { placeReachedBids } from '../sales/live/earlier-written-bids.ts'
+import { notifyPassedBook } from '../sales/live/passed-book.ts'
 import { placeAbsenteeBids } from '../sales/opening-bids.ts'
 import { makeRoom } from '../sales/schedule.ts'
 import { findTurn, setTurn } from '../sales/turns.ts'
@@ -117,7 +119,7 @@ export function applyEdit(
   reason: string | undefined,
 ): void {
   const { atMs, state } = context
-  const { closesAtMs: oldCloseMs, status, terms: old } = auction
+  const { closesAtMs: oldCloseMs, price: oldPrice, status, terms: old } = auction
   const fields = publicFields(auction, plan)
   const version = old.version + 1
   const hadWaitingBook = hasWaitingBook(state, auction)
@@ -158,6 +160,7 @@ export function applyEdit(
   capBeforeRise(context, auction, auction.format.priceWithReserve?.(auction) ?? 0)
   reprice(auction, plan)
   publishEdit(context, auction, fields, correction)
+  notifyPassedBook(context, auction, oldPrice)
   const isReworded = fields.includes('title') || fields.includes('tags')
   if (isReworded && state.group.has('delivered_notices')) notify(context, 'LOT_REWORDED', auction)
   reportNewLotClose(context, auction, oldCloseMs)

@@ -3,6 +3,7 @@
  *
  * Replies: auction · auction_not_found · not_the_seller · not_a_lot · auction_closed · state_changed (the bid has been placed) ·
  * bid_binding (not an English lot), then each command's own rejections. Events: an audit event that names only the paddle.
+ * Outbox entries: OUTBID for an outbid bidder whose entry is no longer above the price.
  * The bids wait for the lot to open, when opening-bids.ts or call-book.ts places them. An open lot gets a written bid immediately.
  *
  * Invariant: no reply depends on a maximum that a bidder left online, and no command changes one.
@@ -33,6 +34,7 @@ import { placesBeforeCall } from './earlier-written-bids.ts'
 import { bidFromBook } from './execute-written-bid.ts'
 import { findHolder } from './named-buyer.ts'
 import { findOrAddBidder } from './names.ts'
+import { notifyLoweredEntry, readWrittenAmount } from './passed-book.ts'
 
 type WithdrawWrittenBid = CommandOf<'withdraw_written_bid'>
 
@@ -57,8 +59,13 @@ function changeWritten(
   if (auction.hasEnded) return refuseByTime('auction_closed', auction)
   if (auction.status !== 'scheduled' && !state.group.has('corrections')) return refuse('state_changed')
   if (auction.format.isSealed || auction.format.schedule !== undefined) return refuse('bid_binding')
+
+  const holderId = sale.paddleNumbered(paddle)?.bidderId
+  const amountBefore = readWrittenAmount(holderId && findWrittenRow(state, auction, holderId))
   const bidder = change(auction, sale)
   if ('ok' in bidder) return bidder
+
+  notifyLoweredEntry(context, bidder, amountBefore)
   noteClaims(state, auction, bidder)
   state.changes.touchQuietly(auction)
   state.changes.touch(bidder)
