@@ -18,14 +18,18 @@ export async function chooseBookGuard(
   const groupId = cluster.groupOf(sale.id as string as AuctionId)
   if (!(await isFeatureOn(cluster, 'counted_book', groupId))) return undefined
 
-  return may(caller, 'desk.read', sale) ? 'unconfirmed' : 'unreadable'
+  if (may(caller, 'desk.read', sale)) return 'unconfirmed'
+
+  // A site's backend may withdraw a whole lot, so it may also confirm the loss of the lot's book.
+  return may(caller, 'lots.manage', sale) ? 'unconfirmed_unreadable' : 'unreadable'
 }
 
-/** For `edit_auction` and `edit_sale`. Only a caller who may read the book can lift the guard. */
+/** For `edit_auction` and `edit_sale`. A cataloguer cannot lift the guard. */
 export function guardBook(
   bookGuard: BookGuard | undefined,
   voidWrittenBids: boolean | undefined,
 ): { readonly bookGuard?: BookGuard } {
-  const isLifted = bookGuard === 'unconfirmed' && voidWrittenBids === true
+  const mayConfirm = bookGuard === 'unconfirmed' || bookGuard === 'unconfirmed_unreadable'
+  const isLifted = mayConfirm && voidWrittenBids === true
   return bookGuard === undefined || isLifted ? {} : { bookGuard }
 }

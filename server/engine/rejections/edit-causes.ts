@@ -55,7 +55,7 @@ export const editCauses = {
       ? 'this edit would delete any written bids on the lot, so a cataloguer cannot make it: ask a manager'
       : undefined,
   would_void:
-    'this edit deletes the written bids on the lot: to confirm that, repeat it with voidWrittenBids: true',
+    'this edit deletes any written bids on the lot: to confirm that, repeat it with voidWrittenBids: true',
   auction_exists: ({ lot }: Edit): string =>
     `the sale already has a lot ${lot}: renumber or delete that one first`,
   async state_changed({ auctionId, version }: Edit, cluster: Reader, { field }: Rejected): Promise<string> {

@@ -105,6 +105,26 @@ test('EDIT9, PERMIT14 a cataloguer is refused in the same way with and without w
   expect(await countEntries()).toBe(1)
 })
 
+test('EDIT9 a backend must confirm in the same way with and without written bids', async () => {
+  const { booked, countEntries, sale, unbooked } = await openSale()
+  const token = String((await send('POST', '/tokens', { subject: 'site', roles: ['backend'] })).body['token'])
+  const refusal = { code: 'would_void', detail: expect.stringContaining('voidWrittenBids') }
+
+  for (const lot of [booked, unbooked])
+    expect(await send('PATCH', lot, { lotFee: 500 }, token)).toMatchObject({ status: 409, body: refusal })
+  const lots = ['1', '2'].map((lot) => ({ lot, lotFee: 500 }))
+  expect((await send('POST', `${sale}/lots/batch`, { lots }, token)).body['lots']).toMatchObject([
+    refusal,
+    refusal,
+  ])
+  expect((await send('PATCH', booked, { openingBid: 12_000 }, token)).status).toBe(200)
+  expect(await countEntries()).toBe(1)
+
+  for (const lot of [booked, unbooked])
+    expect((await send('PATCH', lot, { lotFee: 500, voidWrittenBids: true }, token)).status).toBe(200)
+  expect(await countEntries()).toBe(0)
+})
+
 test("EDIT9, SELLER12 an independent seller's edit is accepted with and without written bids", async () => {
   const seller = await house.plainTokenFor('shop:sue', 'seller')
   const { booked, countEntries, unbooked } = await openSale(undefined, seller)

@@ -11,10 +11,11 @@ import type { Auction } from '../auction.ts'
 import type { EditPlan } from './plan-edit.ts'
 
 /**
- * `unconfirmed`: the sender may read the book, and has not agreed to delete entries. `unreadable`: the sender may not read it.
+ * `unconfirmed`: the sender may read the book, and has not agreed to delete entries. `unreadable`: the sender may neither read
+ * it nor delete entries. `unconfirmed_unreadable`: the sender could agree, but may not read it, and so is always asked.
  * An edit without a guard goes ahead. Needs the feature `counted_book`.
  */
-export const bookGuard = word({ unconfirmed: 1, unreadable: 2 })
+export const bookGuard = word({ unconfirmed: 1, unreadable: 2, unconfirmed_unreadable: 3 })
 export type BookGuard = ValueOf<typeof bookGuard>
 
 /** Whether the edit removes the lot's bids. An open lot has no hidden bids, but a written or telephone bid may wait on it. */
@@ -38,6 +39,7 @@ export function refuseEmptiedBook(
   const hasBook = lot !== undefined && !format.isSealed && format.schedule === undefined
   if (guard === undefined || !hasBook || !removesBids(plan)) return undefined
   if (guard === 'unreadable') return { ok: false, code: 'not_the_seller', field: 'book' }
+  if (guard === 'unconfirmed_unreadable') return refuse('would_void')
 
   const keepsCalls = keepsTelephoneBids(state, plan)
   const losesEntry = bidders.some(({ onLot }) => {
