@@ -101,6 +101,25 @@ test.each([
   expect(imported).toEqual(expected)
 })
 
+test("LIVE9: a new buyer's refused row is sold once the paddle from their first row has a higher limit", async () => {
+  const saleId = await openLimitedSale(2)
+  const buyer = { name: 'Ivy Lane', email: 'ivy@example.org' }
+  const results = ['1', '2'].map((lot) => ({ lot, hammerPrice: 100_00, buyer }))
+  const run = (): Promise<ResultsImportedBody> => send(`/sales/${saleId}/results/import`, { results })
+
+  const [sold, refused] = (await run()).results
+  expect(sold).toMatchObject({ outcome: 'sold', paddle: 1 })
+  expect(refused?.detail).toContain("raise their paddle's limit")
+
+  const { paddles } = await house.call(house.operatorToken, 'listPaddles', { id: saleId })
+  await send(`/sales/${saleId}/paddles`, {
+    bidderId: paddles[0]?.bidderId,
+    status: 'approved',
+    limit: 200_00,
+  })
+  expect(listOutcomes(await run())).toEqual(['unchanged', 'sold'])
+})
+
 test('LIVE9: a row that takes a lot from a buyer frees their limit for a later row', async () => {
   const saleId = await openLimitedSale(2)
   const bea = { name: 'Bea Bright', email: 'bea@example.org' }

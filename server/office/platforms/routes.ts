@@ -159,8 +159,9 @@ async function explainRefusal(
   refusal: { readonly code: string },
 ): Promise<string> {
   const { cluster } = call
+  // The row is judged before anybody is added, and another row of the file may give this buyer a paddle.
   if (refusal.code === 'over_limit' && buyer.paddle === undefined)
-    return "the buyer would exceed the sale's limit: give them a paddle with a higher limit first"
+    return "the buyer would exceed the sale's limit: raise their paddle's limit, or add a paddle with a higher one if they have none, and import again"
 
   const auctionId = lotIdOf(saleId, row.lot)
   const reply = { ok: false, ...refusal } as Rejected
