@@ -32,6 +32,7 @@ const hints: Partial<Record<Problem['code'], string>> = {
   lot_repeated: '--renumber adds a letter',
   cell_empty: 'see --cell, --skip-rows and --skip-invalid',
   pictures_skipped: 'save them as files, and name their folder with --pictures',
+  consignor_kept: 'to give the lot to somebody else, write their name, or edit the lot',
   schedule_too_long: '--duration, --every',
 }
 

@@ -475,3 +475,48 @@ it('EDIT9 an import deletes written bids only after a yes, or with --void-writte
   expect((await sale('import', id, addFees('3,Chest,100,5'), '--void-written-bids')).code).toBe(0)
   expect(await readBook()).toEqual([])
 })
+
+it('CONSIGN13 an unchanged file keeps each lot with its consignor after they have swapped codes', async () => {
+  const token = house.operatorToken
+  const commission = { bands: [{ from: 0, basisPoints: 1_000 }] }
+  const addConsignor = async (name: string, code: string) =>
+    (await house.ask('/consignors', { token, body: { name, code, commission } })).body['id']
+  const eve = await addConsignor('Eve Stone', '21')
+  const dan = await addConsignor('Dan Wood', '12')
+  const id = await create({ mode: 'live' })
+  const write = (first: string, opening = 100) =>
+    save('consigned.csv', `lot,title,opening,consignor\n1,Clock,100,${first}\n2,Clock,${opening},12`)
+  await sale('import', id, write('21'))
+  await house.ask(`/sales/${id}/paddles`, { token, body: { bidderId: 'bob', status: 'approved', number: 7 } })
+  await house.ask(`/auctions/${id}:1/paper-result`, { token, body: { paddle: 7, amount: 100_000 } })
+  async function listOwed(): Promise<string[]> {
+    const { statements } = await house.call(token, 'listStatements', { id })
+    return statements.filter(({ due }) => due > 0).map(({ due, name }) => `${name} ${due}`)
+  }
+
+  for (const [consignorId, code] of [
+    [eve, '99'],
+    [dan, '21'],
+    [eve, '12'],
+  ])
+    await house.ask(`/consignors/${consignorId}`, {
+      method: 'PATCH',
+      token,
+      body: { code, lotsFollow: true },
+    })
+
+  expect(await sale('import', id, write('21'))).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('2 unchanged'),
+    stderr: expect.stringContaining('lot 1, which stays with "12"'),
+  })
+  expect((await sale('import', id, write('21', 120))).code).toBe(0)
+  expect(await readTerms(id)).toMatchObject([
+    { private: { consignor: '12' } },
+    { private: { consignor: '21' }, openingBid: 12_000 },
+  ])
+  expect(await listOwed()).toEqual(['Eve Stone 90000'])
+
+  expect((await sale('import', id, write('Dan Wood', 120))).code).toBe(0)
+  expect(await listOwed()).toEqual(['Dan Wood 90000'])
+})

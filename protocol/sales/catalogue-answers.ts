@@ -51,6 +51,11 @@ export const staffTermsBody = z.strictObject({
     .describe(
       "The lot's consignor, if its field `consignor` does not find them, as when two consignors have one name",
     ),
+  formerConsignorTexts: list(z.string())
+    .exactOptional()
+    .describe(
+      'The texts that the server has replaced in the field `consignor`. An import or a batch that has one of them keeps the consignor',
+    ),
   version: count,
   status: auctionStatus.describe('For a draft, the status that the lot would have if it were published now'),
   hasBids: z.boolean().describe('Whether the lot has a public bid. Sealed and absentee bids do not count'),

@@ -17,6 +17,11 @@ const entry = z
       lot: lotNumber,
       closesAt: timestampMs.exactOptional().describe('When a new lot closes, instead of a `durationMs`'),
       restore: flag.exactOptional().describe('Lists a withdrawn lot again, even with the same terms'),
+      changesConsignor: flag
+        .exactOptional()
+        .describe(
+          "Stores the private field `consignor` even if it is one of the lot's `formerConsignorTexts`",
+        ),
     },
     { error: 'must be an object with a lot number' },
   )
@@ -58,6 +63,10 @@ const lotOutcome = z.strictObject({
   fields: list(z.string()).exactOptional().describe('The fields that differ from the stored lot'),
   code: z.string().exactOptional().describe('The problem code of a refusal'),
   detail: z.string().exactOptional().describe('Why the lot was refused'),
+  keepsConsignor: z
+    .literal(true)
+    .exactOptional()
+    .describe("The entry has one of the lot's `formerConsignorTexts`, so that field stays as it is"),
 })
 export type LotOutcome = z.infer<typeof lotOutcome>
 

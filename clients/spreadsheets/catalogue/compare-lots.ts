@@ -9,6 +9,11 @@ import {
   privateLengthMax,
 } from '../../../protocol/limits.ts'
 import type { Charges } from '../../../protocol/sales/charges.ts'
+import {
+  findConsignorField,
+  findFormerText,
+  replaceConsignorText,
+} from '../../../protocol/sales/consignor-texts.ts'
 import { placeOfLot } from '../../../protocol/sales/lots.ts'
 import type { SaleBody } from '../../../protocol/sales/sale-answers.ts'
 import { quote } from '../tables/table.ts'
@@ -90,7 +95,7 @@ export async function compareLots<File extends Photo>(
 ): Promise<Comparison<File>> {
   const classed = matchClasses(fileLots, charges)
   const amounts = new AmountReader(currency)
-  const identified = identifyLots(classed.lots, existing, amounts)
+  const identified = identifyLots(classed.lots, recallFormerTexts(existing, fileLots), amounts)
   const grouped = matchGroups(identified.lots, existing)
   const numbered = grouped.lots.filter(({ isWithdrawn }) => !isWithdrawn)
   const storedLots = new Map(existing.map((lot) => [lot.lot, lot]))
@@ -132,6 +137,7 @@ export async function compareLots<File extends Photo>(
       }
     }
     const outcome = stored === undefined ? 'added' : differences.length > 0 ? 'changed' : 'unchanged'
+    if (stored !== undefined) notices.push(...reportKeptConsignor(lot, stored))
     errors.push(...missing.map((value) => reportMissingPicture(lot, value)))
     if (outcome !== 'unchanged') errors.push(...checkTerms(lot, terms))
     const matched = (byLot.get(lot.lot) ?? []).map((name) => files.get(name) as File)
@@ -157,6 +163,25 @@ export async function compareLots<File extends Photo>(
     absent,
     sources: new Map([...sourcesByName].map(([name, source]) => [source, files.get(name) as File])),
   }
+}
+
+/** Gives lots the former texts that their rows have. Otherwise, rows would seem to have moved after two consignors swap codes. */
+function recallFormerTexts(existing: readonly SaleLot[], fileLots: readonly FileLot[]): SaleLot[] {
+  const rows = new Map(fileLots.map((row) => [row.lot, row]))
+  return existing.map((stored) => {
+    const former = findFormerText(rows.get(stored.lot)?.private, stored)
+    if (former === undefined) return stored
+    return { ...stored, private: replaceConsignorText(stored.private ?? {}, former) }
+  })
+}
+
+function reportKeptConsignor({ lot, private: cells, row }: FileLot, stored: SaleLot): Problem[] {
+  const value = findFormerText(cells, stored)
+  if (value === undefined) return []
+
+  const current = findConsignorField(stored.private)?.[1] ?? ''
+  const cause = `is a former code or name of the consignor of lot ${lot}, which stays with ${quote(current)}`
+  return [cellProblem('consignor_kept', { row, value }, cause, current)]
 }
 
 function checkCount(count: number): Problem[] {

@@ -75,6 +75,7 @@ export interface SaleLot extends LotTerms {
   readonly status: AuctionStatus
   readonly hasBids: boolean
   readonly version?: number
+  readonly formerConsignorTexts?: readonly string[]
 }
 
 /** The step of a table that has the same one at every price. A cell can hold no other table. */

@@ -1,5 +1,6 @@
 /** Applies a row of a catalogue to a lot. Whatever the file has no column for stays as it is. */
 import type { LotImage } from '../../../protocol/auctions/lot-details.ts'
+import { keepConsignor } from '../../../protocol/sales/consignor-texts.ts'
 import { type AmountReader, splitList, splitTags } from './cell-values.ts'
 import { listStoredIn, readStored } from './fields.ts'
 import { headingKey } from './headings.ts'
@@ -172,7 +173,7 @@ export function mergeLot(
     ...(lot.related &&
       !isSame(old.related ?? [], lot.related) && { related: lot.related.length > 0 ? lot.related : null }),
     item: mergeItem(old.item, lot, images, amounts) ?? null,
-    private: texts.size > 0 ? Object.fromEntries(texts) : null,
+    private: texts.size > 0 ? keepConsignor(Object.fromEntries(texts) as Texts, old) : null,
   }
   const merged: Record<string, unknown> = { ...old }
   for (const [name, value] of Object.entries(changes))

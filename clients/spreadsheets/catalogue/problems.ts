@@ -67,6 +67,8 @@ type NoticeCode =
   | 'field_unknown'
   | 'photo_unmatched'
   | 'lots_withdrawn'
+  // `detail` is the text that names the lot's consignor now.
+  | 'consignor_kept'
   // `detail` is the lot's number.
   | 'rows_joined'
   // `detail` is the row's quantity.

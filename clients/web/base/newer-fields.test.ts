@@ -35,6 +35,7 @@ const harmless: Record<string, readonly string[]> = {
   ],
   'A page sends it only if a response had it, and the previous release returns none': [
     'POST /sales/{id}/results/import tally',
+    'POST /sales/{id}/lots/batch lots.changesConsignor',
   ],
   'A page sends it only for a stuck event, which no server lists before the upgrade is finished': [
     'POST /marketplace/webhooks skip',

@@ -64,6 +64,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'This is not one amount, so the receipt will state no value.':
     'No es un único importe, así que el recibo no indicará ningún valor.',
   'This is read as {0}.': 'Se lee como {0}.',
+  'This is a former code or name of the lot’s consignor, so the lot stays with “{0}”. To give it to somebody else, edit the lot.':
+    'Es un código o nombre anterior del consignante del lote, así que el lote sigue con «{0}». Para asignarlo a otra persona, edita el lote.',
   'This lot was withdrawn, and stays so.': 'Este lote fue retirado y sigue retirado.',
   'This person bought tickets for others, and is not imported.':
     'Esta persona compró entradas para otras y no se importa.',

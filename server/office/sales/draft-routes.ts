@@ -177,7 +177,7 @@ async function showTerms(call: Call): Promise<HttpAnswer> {
 
 /** The inverse of `buildTerms`. */
 function staffTermsBody(found: StaffTerms, showsReserve: boolean): StaffTermsBody {
-  const { hasBids, status, version } = found
+  const { formerTexts, hasBids, status, version } = found
   const {
     durationMs,
     hidesReserve,
@@ -198,6 +198,7 @@ function staffTermsBody(found: StaffTerms, showsReserve: boolean): StaffTermsBod
     ...(durationMs !== bySchedule && { durationMs }),
     ...(opensAtMs !== undefined && !isLive && { opensAt: opensAtMs }),
     ...(showsReserve && reserve !== undefined && { reserve }),
+    ...(formerTexts && { formerConsignorTexts: [...formerTexts] }),
     ...(showsReserve && hidesReserve && { reserveVisibility: 'hidden' as const }),
     ...(usesHouseIncrements === undefined && { increments }),
     ...(item !== undefined && { item: JSON.parse(item) }),

@@ -94,6 +94,8 @@ const summaries: Readonly<Record<Code, string | ((detail: string, field: string)
   field_unknown: t`Lots do not have this field.`,
   photo_unmatched: t`No picture matches a lot.`,
   lots_withdrawn: t`This lot was withdrawn, and stays so.`,
+  consignor_kept: (current) =>
+    t`This is a former code or name of the lot’s consignor, so the lot stays with “${current}”. To give it to somebody else, edit the lot.`,
   lot_ambiguous: t`Which lot is this row?`,
   lots_moved: (rows) => t`Rows that may be other items than the lots with their numbers: ${rows}.`,
   lot_still_listed: (lot) => t`The file withdraws lot ${lot}, which is still in the sale.`,

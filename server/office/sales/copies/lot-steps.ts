@@ -188,7 +188,7 @@ export async function carrySomeLots<Work extends Carrying>(
     }),
   )
   const outcomes = chosen.map(
-    async ({ consignor, id, lot, private: fields, terms, way }, at): Promise<Outcome> => {
+    async ({ consignor, formerTexts, id, lot, private: fields, terms, way }, at): Promise<Outcome> => {
       if (refusals[at] !== undefined) return { lot, refusal: refusals[at] }
       const carried = work.keepsGroups ? terms : omit(terms, ['closingGroup'])
       const holdReason = way === 'move' ? left.get(lot)?.holdReason : undefined
@@ -209,6 +209,7 @@ export async function carrySomeLots<Work extends Carrying>(
         ...(changes.firstLot !== undefined && { firstLot: changes.firstLot }),
         ...(holdReason !== undefined && { holdReason }),
         ...(consignor && { consignorId: consignor.id }),
+        ...(formerTexts && { formerTexts }),
       })
       if (!reply.ok && way === 'move') await restore(cluster, work, lot, { moveId, to })
       return { lot, refusal: readRefusal(reply) }

@@ -2,11 +2,17 @@
  * Checks every entry of a batch of lots, and turns it into an outcome and the command that brings it about.
  *
  * It only reads, so a dry run and a run have the same plan.
- * Source: docs/internals/spec.md BATCH1 to BATCH4.
+ * Source: docs/internals/spec.md BATCH1 to BATCH4, CONSIGN13.
  */
 
+import pLimit from 'p-limit'
 import { checkHttpBody, type HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import type { RequestId, ServerId } from '../../../../protocol/ids.ts'
+import {
+  findConsignorField,
+  findFormerText,
+  keepConsignor,
+} from '../../../../protocol/sales/consignor-texts.ts'
 import type { LotOutcome } from '../../../../protocol/sales/lot-batch.ts'
 import { lotIdOf, placeOfLot } from '../../../../protocol/sales/lots.ts'
 import {
@@ -56,7 +62,10 @@ export interface BatchRequest {
 }
 
 /** A catalogue entry has these beside its terms, and can be sent back as it is. */
-const stateFields: readonly string[] = ['status', 'hasBids', 'version']
+const stateFields: readonly string[] = ['status', 'hasBids', 'version', 'formerConsignorTexts']
+
+/** A batch leaves most of the link's capacity to other requests. */
+const readsAtOnce = 8
 
 export const refusedStep = (
   lot: string,
@@ -100,7 +109,8 @@ export class BatchPlanner {
       const use = this.#numbers.uses[at]
       return use === 'free' || (use === 'withdrawn' && restore) ? this.#readCreation(at) : this.#readEdit(at)
     })
-    const checked = this.#refuseBeyondRoom(await this.#checkEdits(read))
+    const kept = await pLimit(readsAtOnce).map(read, (step, at) => this.#keepConsignor(step, at))
+    const checked = this.#refuseBeyondRoom(await this.#checkEdits(kept))
     const layout = this.#layOut(checked)
     const steps = checked.map((step) => this.#checkCreation(this.#withClose(step, layout)))
     const isAdding = steps.some(({ result }) => result.outcome === 'added')
@@ -119,7 +129,12 @@ export class BatchPlanner {
 
   #readCreation(at: number): Step {
     const { batch, call, sale, serverId } = this.#request
-    const { closesAt, restore: _, ...entry } = batch.lots[at] as Batch['lots'][number]
+    const {
+      changesConsignor: _changes,
+      closesAt,
+      restore: _restore,
+      ...entry
+    } = batch.lots[at] as Batch['lots'][number]
     const read = checkHttpBody('createLot', entry)
     if (!read.ok) return refusedStep(entry.lot, read.code, read.message)
     this.#noteIgnored(at, read.ignoredFields)
@@ -165,7 +180,7 @@ export class BatchPlanner {
 
   #readEdit(at: number): Step {
     const { batch, bookGuard, sale } = this.#request
-    const { lot, ...entry } = batch.lots[at] as Batch['lots'][number]
+    const { changesConsignor: _, lot, ...entry } = batch.lots[at] as Batch['lots'][number]
     const read = checkHttpBody('editAuction', entry)
     if (!read.ok) return refusedStep(lot, read.code, read.message)
     this.#noteIgnored(at, read.ignoredFields)
@@ -186,6 +201,23 @@ export class BatchPlanner {
       ...guardBook(bookGuard, voidWrittenBids),
     }
     return { result: { lot, outcome: 'changed' }, command }
+  }
+
+  /** Puts the lot's current text in the place of a former one, so that sending an old list again pays nobody else. */
+  async #keepConsignor(step: Step, at: number): Promise<Step> {
+    const { batch, call } = this.#request
+    const { command, result } = step
+    if (command?.type !== 'edit_auction' || batch.lots[at]?.changesConsignor) return step
+    const wanted = Object.fromEntries(command.private ?? [])
+    if (findConsignorField(wanted) === undefined) return step
+
+    const lot = await call.cluster.read(reads.staffTerms, { auctionId: command.auctionId })
+    const stored = { private: Object.fromEntries(lot?.private ?? []), formerConsignorTexts: lot?.formerTexts }
+    if (findFormerText(wanted, stored) === undefined) return step
+    return {
+      result: { ...result, keepsConsignor: true },
+      command: { ...command, ...buildPrivate({ private: keepConsignor(wanted, stored) }) },
+    }
   }
 
   async #checkEdits(steps: readonly Step[]): Promise<readonly Step[]> {
@@ -214,15 +246,12 @@ export class BatchPlanner {
     return checked
   }
 
-  async #decide(
-    at: number,
-    { command, result: { lot } }: Step,
-    { code, field, fields }: EditCheck,
-  ): Promise<Step> {
+  async #decide(at: number, { command, result }: Step, { code, field, fields }: EditCheck): Promise<Step> {
+    const { lot } = result
     if (code === undefined)
       return fields.length === 0
-        ? { result: { lot, outcome: 'unchanged' } }
-        : { result: { lot, outcome: 'changed', fields }, command: command as Edit }
+        ? { result: { ...result, outcome: 'unchanged' } }
+        : { result: { ...result, fields }, command: command as Edit }
     // A withdrawn lot comes back only with other terms, so repeating an import does not undo a withdrawal.
     if (code === 'auction_closed' && this.#numbers.uses[at] === 'withdrawn') {
       const step = this.#readCreation(at)

@@ -22,6 +22,7 @@ import { refuse, refuseState } from '../../core/refuse.ts'
 import type { Auction } from '../../engine/auctions/auction.ts'
 import { auctionTerms, privateFields } from '../../engine/auctions/commands.ts'
 import { createAuction } from '../../engine/auctions/create-auction.ts'
+import { formerTexts } from '../../engine/auctions/sales/drafts/private-fields.ts'
 import { lotFault } from '../../engine/auctions/sales/lots.ts'
 import type { Sale } from '../../engine/auctions/sales/sales.ts'
 import { placeFault } from '../../engine/auctions/sales/schedule.ts'
@@ -92,7 +93,9 @@ const receiveLotCommand = declareCommand('receive_lot', 675, {
   holdReason: added(text()),
   /** The lot's consignor in its old sale, whomever its field would name today. */
   consignorId: added(id<SubjectId>()),
+  formerTexts: added(formerTexts),
 }).as({
+  feature: (command) => command.formerTexts && 'counted_book',
   mayRepeat: true,
   run(context, command) {
     const { from, holdReason, moveId, saleId } = command
@@ -134,6 +137,7 @@ function addLot(
   if (!reply.ok) return { refusal: reply.code }
 
   context.state.privates.bindConsignor(lotId, command.consignorId)
+  context.state.privates.inheritFormerTexts(lotId, command.formerTexts)
   alignText(context.state, lotId)
   return { lotId }
 }

@@ -74,6 +74,27 @@ describe("a lot's text names the consignor who is paid", () => {
     room.check()
   })
 
+  test('CONSIGN13: a lot remembers its first text and the latest seven, until the field is edited', () => {
+    const room = new ConsignedRoom()
+    const findFormerTexts = () => room.state.privates.findFormerTexts(lot('1') as AuctionId)
+    room.setConsignor('eve', { code: 'A' })
+    room.consign('1', 'A')
+    for (const code of 'BCDEFGHIJK') room.setConsignor('eve', { code })
+    room.restart()
+    expect(findFormerTexts()).toEqual([...'ADEFGHIJ'])
+
+    room.setConsignor('eve', { code: 'J' })
+    room.editPrivate('1', [
+      ['consignor', 'J'],
+      ['shelf', '4'],
+    ])
+    expect(findFormerTexts()).toEqual([...'ADEFGHIK'])
+
+    room.editPrivate('1', [['consignor', 'A']])
+    expect(findFormerTexts()).toBeUndefined()
+    room.check()
+  })
+
   test('CONSIGN12: a copy of the entry lets the same lots go, unless they have changed hands since', () => {
     const room = new ConsignedRoom()
     room.setConsignor('eve', { code: '21' })

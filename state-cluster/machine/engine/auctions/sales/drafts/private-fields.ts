@@ -4,9 +4,18 @@
  * They have rows of their own, which no event copies, so they never reach the history or the ledger. A row therefore stays
  * in the state when its auction is archived, and is deleted when the auction's history is removed.
  *
- * Source: docs/internals/spec.md DRAFT6, CONSIGN9.
+ * Source: docs/internals/spec.md DRAFT6, CONSIGN9, CONSIGN13.
  */
-import { added, count, id, type Plain, record, type ValueOf } from '../../../../../../lib/wire/codec.ts'
+import {
+  added,
+  count,
+  id,
+  list,
+  type Plain,
+  record,
+  text,
+  type ValueOf,
+} from '../../../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../../../protocol/ids.ts'
 import { type Changes, DroppedRows, Stored } from '../../../../core/changes.ts'
 import type { ApplyContext, DomainState, Rejected } from '../../../../core/domain.ts'
@@ -18,12 +27,18 @@ import { type PrivateFields, privateFields } from '../../commands.ts'
 
 export const privateKind = 192
 
+const formerTextsMax = 8
+/** The texts that rewrites have replaced in a lot's field `consignor`, oldest first. Needs the feature `counted_book`. */
+export const formerTexts = list(text(), formerTextsMax)
+
 /** key: auction id. `endedPosition` is copied from the auction once that is archived. */
 const privateRow = record('private fields', {
   fields: privateFields,
   endedPosition: added(count),
   /** The consignor whom the field `consignor` has named. It lasts until that field is edited. */
   consignorId: added(id<SubjectId>()),
+  /** These also last until that field is edited. */
+  formerTexts: added(formerTexts),
 })
 
 /** The heading is matched in any case, because the API takes headings as they are given. */
@@ -109,14 +124,30 @@ export class PrivateRows {
   /** Replaces all fields. An empty list deletes the row. Pass `endedPosition` if the auction is archived. */
   set(id: AuctionId, fields: PrivateFields, endedPosition?: number): void {
     const isSameText = readConsignorText(fields) === readConsignorText(this.get(id))
-    const consignorId = isSameText ? this.findBoundConsignor(id) : undefined
-    this.replace(id, { fields, ...(endedPosition && { endedPosition }), ...(consignorId && { consignorId }) })
+    const { consignorId, formerTexts } = (isSameText ? this.byId.get(id)?.value : undefined) ?? {}
+    this.replace(id, {
+      fields,
+      ...(endedPosition && { endedPosition }),
+      ...(consignorId && { consignorId }),
+      ...(formerTexts && { formerTexts }),
+    })
   }
 
   /** Gives a new lot the fields and the consignor of another. */
   copy(fromId: AuctionId, toId: AuctionId): void {
     this.set(toId, this.get(fromId))
     this.bindConsignor(toId, this.findBoundConsignor(fromId))
+    this.inheritFormerTexts(toId, this.findFormerTexts(fromId))
+  }
+
+  findFormerTexts(id: AuctionId): readonly string[] | undefined {
+    return this.byId.get(id)?.value.formerTexts
+  }
+
+  /** For a lot that has just been created from another. */
+  inheritFormerTexts(id: AuctionId, formerTexts: readonly string[] | undefined): void {
+    const value = this.byId.get(id)?.value
+    if (value !== undefined && formerTexts !== undefined) this.replace(id, { ...value, formerTexts })
   }
 
   findBoundConsignor(id: AuctionId): SubjectId | undefined {
@@ -144,7 +175,11 @@ export class PrivateRows {
     const named = value?.fields.find(namesConsignor)
     if (value === undefined || named === undefined) return
     const fields = value.fields.map((field) => (field === named ? ([field[0], text] as const) : field))
-    this.replace(id, { ...value, fields, consignorId })
+
+    // The oldest text always stays, because the lot's first file has it.
+    const formerTexts = [...(value.formerTexts ?? []), named[1].trim()].filter((former) => former !== text)
+    if (formerTexts.length > formerTextsMax) formerTexts.splice(1, 1)
+    this.replace(id, { ...value, fields, consignorId, formerTexts })
   }
 
   /** The lots whose consignor's field has the words of this name or code, in order. */

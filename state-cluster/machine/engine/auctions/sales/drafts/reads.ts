@@ -42,6 +42,7 @@ import { closeAfter, followsSchedule, saleOfLotId, withSaleDefaults } from '../s
 import { findSection, termsOfLot, termsOfSection } from '../sections/terms.ts'
 import { lotPageCodec } from '../view.ts'
 import { draftTerms, findDraftSale } from './draft-lots.ts'
+import { formerTexts } from './private-fields.ts'
 
 /** A draft lot with a duration closes that long after it is published, so its previewed times move on this often. */
 const previewValidMs = 10 * 60_000
@@ -56,6 +57,7 @@ const staffTermsCodec = message('terms for staff', {
   hasBids: flag,
   listedAs,
   consignor: added(message('consignor of a lot', { id: id<SubjectId>(), isKept: flag })),
+  formerTexts: added(formerTexts),
 })
 export type StaffTerms = ValueOf<typeof staffTermsCodec>
 
@@ -131,6 +133,7 @@ function describe(state: DomainState, auction: Auction, terms: AuctionTerms, ver
   const hasBids = isLocked(auction) || visibleCount(auction) > 0
   const listing = saleOfLotId(state, id) ?? auction.terms
   const consignor = state.office.findLotConsignor(state, auction)
+  const former = state.privates.findFormerTexts(id)
   return {
     id,
     sellerId: auction.terms.sellerId,
@@ -141,6 +144,7 @@ function describe(state: DomainState, auction: Auction, terms: AuctionTerms, ver
     hasBids,
     ...(listing.listedAs && { listedAs: listing.listedAs }),
     ...(consignor && { consignor }),
+    ...(former && { formerTexts: former }),
   }
 }
 
