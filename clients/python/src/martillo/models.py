@@ -866,6 +866,7 @@ _CatalogueBody_lots = TypedDict("_CatalogueBody_lots", {
     "related": NotRequired[list[str]],
     "private": NotRequired[dict[str, str]],
     "keptConsignorId": NotRequired[str],
+    "formerConsignorTexts": NotRequired[list[str]],
     "version": int,
     "status": Literal['scheduled', 'open', 'paused', 'sold', 'passed', 'cancelled'],
     "hasBids": bool,
@@ -915,6 +916,7 @@ StaffTermsBody = TypedDict("StaffTermsBody", {
     "related": NotRequired[list[str]],
     "private": NotRequired[dict[str, str]],
     "keptConsignorId": NotRequired[str],
+    "formerConsignorTexts": NotRequired[list[str]],
     "version": int,
     "status": Literal['scheduled', 'open', 'paused', 'sold', 'passed', 'cancelled'],
     "hasBids": bool,
@@ -967,6 +969,7 @@ _LotBatchBody_lots = TypedDict("_LotBatchBody_lots", {
     "fields": NotRequired[list[str]],
     "code": NotRequired[str],
     "detail": NotRequired[str],
+    "keepsConsignor": NotRequired[Literal[True]],
 })
 
 LotBatchBody = TypedDict("LotBatchBody", {
@@ -1669,7 +1672,7 @@ ListUnderbidsResponse = TypedDict("ListUnderbidsResponse", {
 _BelowReserveBody_lots = TypedDict("_BelowReserveBody_lots", {
     "lot": str,
     "price": int,
-    "writtenBid": NotRequired[int],
+    "onBook": NotRequired[Literal[True]],
     "quantity": int,
     "bidderId": NotRequired[str],
     "paddle": NotRequired[int],
