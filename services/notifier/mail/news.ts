@@ -108,6 +108,8 @@ async function findCut(source: MailSource, { about, recipient }: MailNotice): Pr
   const isCalled = lot.live && !takesAdvanceBids(lot)
   if (!you.isCapped || you.maxBid === undefined || isCalled) return undefined
   if (you.status === 'won' || lot.status === 'cancelled') return undefined
+  // A cut can explain why a sealed bid lost, but it never moves an English lot below its reserve.
+  if (lot.status === 'passed' && lot.format === 'english') return undefined
   return { news: { kind: 'MAXIMUM_CUT', lot, maxBid: you.maxBid } }
 }
 
