@@ -476,6 +476,21 @@ it('EDIT9 an import deletes written bids only after a yes, or with --void-writte
   expect(await readBook()).toEqual([])
 })
 
+it('CONSIGN13 a file that brings a withdrawn lot back keeps its consignor, and says so', async () => {
+  const token = house.operatorToken
+  const commission = { bands: [{ from: 0, basisPoints: 1_000 }] }
+  const ida = await house.ask('/consignors', { token, body: { name: 'Ida Moss', code: '31', commission } })
+  const id = await create({ mode: 'live' })
+  const file = save('withdrawn.csv', 'lot,title,opening,consignor\n1,Clock,100,31')
+  await sale('import', id, file)
+  await house.ask(`/auctions/${id}:1/cancel`, { token, body: { reason: 'To be repaired' } })
+  const body = { code: '13', lotsFollow: true }
+  await house.ask(`/consignors/${ida.body['id']}`, { method: 'PATCH', token, body })
+
+  expect((await sale('import', id, file, '--row', '2=restore')).stderr).toContain('which stays with "13"')
+  expect(await readTerms(id)).toMatchObject([{ status: 'scheduled', private: { consignor: '13' } }])
+})
+
 it('CONSIGN13 an unchanged file keeps each lot with its consignor after they have swapped codes', async () => {
   const token = house.operatorToken
   const commission = { bands: [{ from: 0, basisPoints: 1_000 }] }

@@ -12,6 +12,7 @@ import type { Charges } from '../../../protocol/sales/charges.ts'
 import {
   findConsignorField,
   findFormerText,
+  keepConsignor,
   replaceConsignorText,
 } from '../../../protocol/sales/consignor-texts.ts'
 import { placeOfLot } from '../../../protocol/sales/lots.ts'
@@ -124,6 +125,7 @@ export async function compareLots<File extends Photo>(
 
   const lots = numbered.map((lot): PlannedLot<File> => {
     let stored = storedLots.get(lot.lot)
+    if (stored !== undefined) notices.push(...reportKeptConsignor(lot, stored))
     let { missing, terms } = apply(lot, stored)
     let differences = stored === undefined ? [] : listDifferences(stored, terms)
     const isRestored = stored?.status === 'cancelled' && lot.answer === 'restore'
@@ -131,13 +133,13 @@ export async function compareLots<File extends Photo>(
       differences = []
       if (!isRestored && mayBeSameItem(lot, stored)) notices.push(askToRestore(lot))
       else {
-        // The number is used again, so nothing of the withdrawn lot is kept.
+        // The number is used again. The withdrawn lot only says whom a former code means.
+        const fields = keepConsignor(lot.private, stored)
         stored = undefined
-        ;({ missing, terms } = apply(lot, undefined))
+        ;({ missing, terms } = apply({ ...lot, private: fields }, undefined))
       }
     }
     const outcome = stored === undefined ? 'added' : differences.length > 0 ? 'changed' : 'unchanged'
-    if (stored !== undefined) notices.push(...reportKeptConsignor(lot, stored))
     errors.push(...missing.map((value) => reportMissingPicture(lot, value)))
     if (outcome !== 'unchanged') errors.push(...checkTerms(lot, terms))
     const matched = (byLot.get(lot.lot) ?? []).map((name) => files.get(name) as File)

@@ -46,6 +46,18 @@ test('CONSIGN13 a batch keeps the consignor, says so, and applies the rest of th
   expect(await readPrivate(id)).toEqual({ consignor: current, shelf: '5' })
 })
 
+test.each([{ restore: true }, { openingBid: 12_000 }])(
+  'CONSIGN13 a withdrawn lot that comes back with %j keeps its consignor',
+  async (change) => {
+    const { current, entry, id } = await openSale()
+    await send('POST', `/auctions/${id}:1/cancel`, { reason: 'To be repaired' })
+    expect(await sendEntry(id, { ...entry, ...change })).toMatchObject([
+      { outcome: 'added', keepsConsignor: true },
+    ])
+    expect(await readPrivate(id)).toEqual({ consignor: current, shelf: '4' })
+  },
+)
+
 test('CONSIGN13 an edit of the lot, or an entry with changesConsignor, stores the former code', async () => {
   const edited = await openSale()
   await send('PATCH', `/auctions/${edited.id}:1`, { private: edited.entry.private })

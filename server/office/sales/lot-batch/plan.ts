@@ -207,7 +207,8 @@ export class BatchPlanner {
   async #keepConsignor(step: Step, at: number): Promise<Step> {
     const { batch, call } = this.#request
     const { command, result } = step
-    if (command?.type !== 'edit_auction' || batch.lots[at]?.changesConsignor) return step
+    const setsFields = command?.type === 'edit_auction' || command?.type === 'create_auction'
+    if (!setsFields || this.#numbers.uses[at] === 'free' || batch.lots[at]?.changesConsignor) return step
     const wanted = Object.fromEntries(command.private ?? [])
     if (findConsignorField(wanted) === undefined) return step
 
@@ -255,7 +256,7 @@ export class BatchPlanner {
     // A withdrawn lot comes back only with other terms, so repeating an import does not undo a withdrawal.
     if (code === 'auction_closed' && this.#numbers.uses[at] === 'withdrawn') {
       const step = this.#readCreation(at)
-      if (step.result.code !== 'field_invalid') return step
+      if (step.result.code !== 'field_invalid') return await this.#keepConsignor(step, at)
       return refusedStep(
         lot,
         code,
