@@ -38,6 +38,7 @@ export function usageFailure(message: string): CliFailure {
 
 /** Hints for the error codes whose titles do not say what to do. */
 const advice: Readonly<Partial<Record<ProblemCode | RejectionCode, string>>> = {
+  would_void: 'on the command line, add --void-written-bids',
   auction_not_found: 'list auctions: martillo auction list',
   token_missing: "use --token, or --data with the server's data folder",
   token_invalid:
