@@ -46,6 +46,7 @@ import {
   amount,
   auctionId,
   bidKind,
+  changesConsignor,
   commitment,
   currency,
   durationMs,
@@ -190,6 +191,7 @@ export const httpBodies = {
     .object({
       ...termsChanges,
       lot: lotNumber.exactOptional().describe('Renumbers a lot of a draft sale'),
+      changesConsignor,
       voidWrittenBids,
       version,
       reason,

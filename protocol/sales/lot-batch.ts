@@ -5,7 +5,16 @@
  */
 import { z } from 'zod'
 import * as limits from '../limits.ts'
-import { durationMs, integer, line, list, lotNumber, softClose, timestampMs } from '../values/fields.ts'
+import {
+  changesConsignor,
+  durationMs,
+  integer,
+  line,
+  list,
+  lotNumber,
+  softClose,
+  timestampMs,
+} from '../values/fields.ts'
 import { lotsPerBatchMax } from './lots.ts'
 
 const flag = z.boolean({ error: 'must be true or false' })
@@ -17,11 +26,7 @@ const entry = z
       lot: lotNumber,
       closesAt: timestampMs.exactOptional().describe('When a new lot closes, instead of a `durationMs`'),
       restore: flag.exactOptional().describe('Lists a withdrawn lot again, even with the same terms'),
-      changesConsignor: flag
-        .exactOptional()
-        .describe(
-          "Stores the private field `consignor` even if it is one of the lot's `formerConsignorTexts`",
-        ),
+      changesConsignor,
     },
     { error: 'must be an object with a lot number' },
   )

@@ -327,6 +327,11 @@ export const expectedState = z.object(
   { error: 'must be {seq?, closesAt?}' },
 )
 
+export const changesConsignor = z
+  .boolean({ error: 'must be true or false' })
+  .exactOptional()
+  .describe("Stores the private field `consignor` even if it is one of the lot's `formerConsignorTexts`")
+
 export const voidWrittenBids = z
   .boolean({ error: 'must be true or false' })
   .exactOptional()

@@ -125,16 +125,17 @@ export async function compareLots<File extends Photo>(
 
   const lots = numbered.map((lot): PlannedLot<File> => {
     let stored = storedLots.get(lot.lot)
-    if (stored !== undefined) notices.push(...reportKeptConsignor(lot, stored))
     let { missing, terms } = apply(lot, stored)
     let differences = stored === undefined ? [] : listDifferences(stored, terms)
     const isRestored = stored?.status === 'cancelled' && lot.answer === 'restore'
+    const isSameItem = stored?.status !== 'cancelled' || isRestored || mayBeSameItem(lot, stored)
+    if (stored !== undefined && isSameItem) notices.push(...reportKeptConsignor(lot, stored))
     if (stored?.status === 'cancelled') {
       differences = []
-      if (!isRestored && mayBeSameItem(lot, stored)) notices.push(askToRestore(lot))
+      if (isSameItem && !isRestored) notices.push(askToRestore(lot))
       else {
-        // The number is used again. The withdrawn lot only says whom a former code means.
-        const fields = keepConsignor(lot.private, stored)
+        // The number is used again. Only a lot that is restored keeps something: its consignor.
+        const fields = isRestored ? keepConsignor(lot.private, stored) : lot.private
         stored = undefined
         ;({ missing, terms } = apply({ ...lot, private: fields }, undefined))
       }

@@ -36,6 +36,7 @@ const harmless: Record<string, readonly string[]> = {
   'A page sends it only if a response had it, and the previous release returns none': [
     'POST /sales/{id}/results/import tally',
     'POST /sales/{id}/lots/batch lots.changesConsignor',
+    'PATCH /auctions/{id} changesConsignor',
   ],
   'A page sends it only for a stuck event, which no server lists before the upgrade is finished': [
     'POST /marketplace/webhooks skip',

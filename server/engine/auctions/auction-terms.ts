@@ -13,7 +13,10 @@ import {
   type TermsPatch,
 } from '../../../state-cluster/engine.ts'
 
-export type TermsChanges = Omit<HttpBodyOf<'editAuction'>, 'lot' | 'reason' | 'version' | 'voidWrittenBids'>
+export type TermsChanges = Omit<
+  HttpBodyOf<'editAuction'>,
+  'changesConsignor' | 'lot' | 'reason' | 'version' | 'voidWrittenBids'
+>
 
 /** `currency` is the auction's currency before the patch. It selects the default increments. */
 export function buildPatch(changes: TermsChanges, currency: string): TermsPatch {

@@ -19,6 +19,7 @@ import { actorOf, identityOf, propose } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { buildPatch, buildPrivate } from './auction-terms.ts'
+import { keepLotConsignor } from './kept-consignor.ts'
 
 interface EditContext {
   readonly cluster: Cluster
@@ -33,7 +34,7 @@ export function editHandlers(context: EditContext) {
 async function editAuction(
   { cluster, config, dueAt }: EditContext,
   call: Call,
-  { lot, reason, version, voidWrittenBids, ...changes }: HttpBodyOf<'editAuction'>,
+  { changesConsignor, lot, reason, version, voidWrittenBids, ...changes }: HttpBodyOf<'editAuction'>,
 ): Promise<HttpAnswer> {
   const auctionId = call.params['id'] as AuctionId
   const before = changes.increments === null ? await readChanged(call, auctionId) : undefined
@@ -41,6 +42,8 @@ async function editAuction(
   const stored = actsForHouse(caller) ? undefined : await cluster.read(reads.staffTerms, { auctionId })
   const saleId = lotOfId(auctionId)?.saleId
   const sale = saleId && (await cluster.read(reads.sale, { saleId }))
+  const given = buildPrivate(changes)
+  const kept = changesConsignor ? undefined : await keepLotConsignor(cluster, auctionId, given.private)
   const command: Command = {
     type: 'edit_auction',
     ...actorOf(call),
@@ -49,7 +52,7 @@ async function editAuction(
     ...(version !== undefined && { version }),
     ...(reason !== undefined && { reason }),
     ...(lot !== undefined && lot !== lotOfId(auctionId)?.number && { lot }),
-    ...buildPrivate(changes),
+    ...(kept ?? given),
     ...markEdit(caller, stored),
     ...guardBook(await chooseBookGuard(call, sale), voidWrittenBids),
   }

@@ -58,9 +58,22 @@ test.each([{ restore: true }, { openingBid: 12_000 }])(
   },
 )
 
-test('CONSIGN13 an edit of the lot, or an entry with changesConsignor, stores the former code', async () => {
+test("CONSIGN13 another item on a withdrawn lot's number has the code that it was sent with", async () => {
+  const { entry, id } = await openSale()
+  await send('POST', `/auctions/${id}:1/cancel`, { reason: 'Returned' })
+  await sendEntry(id, { ...entry, title: 'A table' })
+  expect(await readPrivate(id)).toEqual(entry.private)
+})
+
+test('CONSIGN13 an edit of the lot keeps the consignor, and applies the other fields', async () => {
+  const { current, former, id } = await openSale()
+  await send('PATCH', `/auctions/${id}:1`, { private: { consignor: former, shelf: '5' } })
+  expect(await readPrivate(id)).toEqual({ consignor: current, shelf: '5' })
+})
+
+test('CONSIGN13 an edit or an entry with changesConsignor stores the former code', async () => {
   const edited = await openSale()
-  await send('PATCH', `/auctions/${edited.id}:1`, { private: edited.entry.private })
+  await send('PATCH', `/auctions/${edited.id}:1`, { private: edited.entry.private, changesConsignor: true })
   expect(await readPrivate(edited.id)).toEqual(edited.entry.private)
 
   const { entry, id } = await openSale()

@@ -8,11 +8,6 @@
 import pLimit from 'p-limit'
 import { checkHttpBody, type HttpBodyOf } from '../../../../protocol/http/http-bodies.ts'
 import type { RequestId, ServerId } from '../../../../protocol/ids.ts'
-import {
-  findConsignorField,
-  findFormerText,
-  keepConsignor,
-} from '../../../../protocol/sales/consignor-texts.ts'
 import type { LotOutcome } from '../../../../protocol/sales/lot-batch.ts'
 import { lotIdOf, placeOfLot } from '../../../../protocol/sales/lots.ts'
 import {
@@ -35,6 +30,7 @@ import { markEdit } from '../../../engine/access/listed-as.ts'
 import { may } from '../../../engine/access/policy.ts'
 import { pickStaffRole } from '../../../engine/access/sale-access.ts'
 import { buildPatch, buildPrivate, buildTerms } from '../../../engine/auctions/auction-terms.ts'
+import { keepLotConsignor } from '../../../engine/auctions/kept-consignor.ts'
 import { actsForHouse } from '../../../engine/auth/auth.ts'
 import { subjectOf } from '../../../engine/auth/caller.ts'
 import { identityOf } from '../../../engine/http/call-parts.ts'
@@ -209,16 +205,21 @@ export class BatchPlanner {
     const { command, result } = step
     const setsFields = command?.type === 'edit_auction' || command?.type === 'create_auction'
     if (!setsFields || this.#numbers.uses[at] === 'free' || batch.lots[at]?.changesConsignor) return step
-    const wanted = Object.fromEntries(command.private ?? [])
-    if (findConsignorField(wanted) === undefined) return step
+    if (command.type === 'create_auction' && !(await this.#isSameItem(command, at))) return step
 
-    const lot = await call.cluster.read(reads.staffTerms, { auctionId: command.auctionId })
-    const stored = { private: Object.fromEntries(lot?.private ?? []), formerConsignorTexts: lot?.formerTexts }
-    if (findFormerText(wanted, stored) === undefined) return step
-    return {
-      result: { ...result, keepsConsignor: true },
-      command: { ...command, ...buildPrivate({ private: keepConsignor(wanted, stored) }) },
-    }
+    const kept = await keepLotConsignor(call.cluster, command.auctionId, command.private)
+    if (kept === undefined) return step
+    return { result: { ...result, keepsConsignor: true }, command: { ...command, ...kept } }
+  }
+
+  /** Another item may take a withdrawn lot's number. */
+  async #isSameItem(
+    { auctionId, terms }: Extract<Command, { type: 'create_auction' }>,
+    at: number,
+  ): Promise<boolean> {
+    const { batch, call } = this.#request
+    if (batch.lots[at]?.restore) return true
+    return (await call.cluster.read(reads.staffTerms, { auctionId }))?.terms.title === terms.title
   }
 
   async #checkEdits(steps: readonly Step[]): Promise<readonly Step[]> {
