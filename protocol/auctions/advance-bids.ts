@@ -20,5 +20,5 @@ export const isAbsenteeBid = (
 /** Whether a bidder's written bid may still take the lead at the call, so that nothing should ask them to bid again. */
 export const hasBookAbovePrice = (
   lot: Lot & { readonly price?: number | null },
-  you: { readonly writtenBid?: number | undefined },
-): boolean => takesAdvanceBids(lot) && (you.writtenBid ?? 0) > (lot.price ?? 0)
+  you: { readonly writtenBid?: number | undefined; readonly writtenBidCovered?: number | undefined },
+): boolean => takesAdvanceBids(lot) && (you.writtenBidCovered ?? you.writtenBid ?? 0) > (lot.price ?? 0)

@@ -60,6 +60,9 @@ export const standing = z.strictObject({
     .describe(
       'A written or cover bid that staff entered for the bidder, until the lot opens. Not in the response to a bid',
     ),
+  writtenBidCovered: unitPrice
+    .exactOptional()
+    .describe("What the bidder's spending limit now leaves of `writtenBid`, if that is less"),
   corrected: z
     .strictObject({
       version: count

@@ -4,6 +4,7 @@
  * The running ones come from the session's board, or without one from a live read. Both lag in a crowd, so
  * the session's own frames update them in the meantime. The ended ones are a live read of `readOwnLots`.
  */
+
 import { isBiddingOpen } from '../../../protocol/auctions/advance-bids.ts'
 import type { AuctionView } from '../../../protocol/auctions/auction-view.ts'
 import type { AuctionsBody } from '../../../protocol/http/http-answers.ts'
@@ -14,6 +15,7 @@ import type { LiveStore } from '../live/live-store.ts'
 import type { Session } from '../session.ts'
 import type { BidOutcome } from '../session-types.ts'
 import { isEnded } from './auction-state.ts'
+import { pickWrittenBid } from './own-standing.ts'
 import { readOwnLots } from './read-own-lots.ts'
 
 const hourMs = 3_600_000
@@ -153,14 +155,12 @@ export class OwnLots {
       void this.#client.live.sync()
     else if (outcome.seq >= known.seq) {
       const { askingBid, price, seq, you } = outcome
-      // The response to a bid leaves out the written bid.
-      const { writtenBid } = known.you ?? {}
       this.#set({
         ...known,
         askingBid,
         price,
         seq,
-        you: writtenBid === undefined ? you : { ...you, writtenBid },
+        you: { ...you, ...pickWrittenBid(known.you) },
       })
     }
   }

@@ -80,7 +80,7 @@ export class OwnStanding {
     this.needsRead ||= isSecret || known?.corrected !== undefined
     const bids = isSecret && hasStake(you) && known?.bids
     const lowered = known?.hasLowered && { hasLowered: known.hasLowered }
-    const written = known?.writtenBid !== undefined && { writtenBid: known.writtenBid }
+    const written = pickWrittenBid(known)
     this.onRead({ ...you, ...(bids && { bids }), ...lowered, ...written, ...pickRank(known, you) }, seq, view)
   }
 
@@ -159,3 +159,14 @@ export class OwnStanding {
     if (status !== 'won') this.#held = undefined
   }
 }
+
+/** The response to a bid leaves these fields out. */
+export function pickWrittenBid(you: WrittenPart | undefined): WrittenPart {
+  const { writtenBid, writtenBidCovered } = you ?? {}
+  return {
+    ...(writtenBid !== undefined && { writtenBid }),
+    ...(writtenBidCovered !== undefined && { writtenBidCovered }),
+  }
+}
+
+type WrittenPart = Pick<NonNullable<AuctionView['you']>, 'writtenBid' | 'writtenBidCovered'>

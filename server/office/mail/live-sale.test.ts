@@ -167,6 +167,23 @@ test.each([
   },
 )
 
+test.each(['before', 'after'])(
+  'ADVANCE8: a written bid holds no mail back if a win %s the outbid leaves the limit too little for it',
+  async (when) => {
+    const id = await createSale({ showsAdvanceBids: true, limit: 60_000 })
+    const cy = await addGuest(id)
+    const ann = await addGuest(id)
+    const win = () => send(`POST /auctions/${id}:2/paper-result`, { paddle: 1, amount: 45_000 })
+    await cy.bid(1, 15_000)
+    await send(`POST /auctions/${id}:1/written-bid`, { paddle: 1, amount: 50_000 })
+
+    if (when === 'before') await win()
+    await ann.bid(1, 20_000)
+    if (when === 'after') await win()
+    expect((await cy.next(/outbid/)).text).toContain('$160.00')
+  },
+)
+
 test("PADDLE12: a bidder is mailed when their maximum is cut or restored, and the staff's list of messages leaves that out", async () => {
   const id = await createSale({ showsAdvanceBids: true, limit: 100_000 })
   const cy = await addGuest(id)

@@ -47,6 +47,7 @@ export interface Lot {
   readonly title: string
   readonly currency: string
   readonly status: string
+  readonly format?: string
   readonly price?: UnitPrice
   /** Whether the reserve is met, as everybody may see it. */
   readonly reserve?: string
@@ -82,6 +83,7 @@ export interface OwnBid {
     readonly maxBid?: UnitPrice
     readonly isCapped?: true
     readonly writtenBid?: UnitPrice
+    readonly writtenBidCovered?: UnitPrice
     readonly held?: { readonly quantity: number; readonly total: number }
     readonly corrected?: { readonly version?: number; readonly mayWithdraw?: true; readonly isVoid?: true }
   }

@@ -70,6 +70,7 @@ _AuctionView_you = TypedDict("_AuctionView_you", {
     "hasLowered": NotRequired[Literal[True]],
     "capped": NotRequired[Literal[True]],
     "writtenBid": NotRequired[int],
+    "writtenBidCovered": NotRequired[int],
     "corrected": NotRequired[_AuctionView_you_corrected],
 })
 
@@ -196,6 +197,7 @@ EditAuctionRequest = TypedDict("EditAuctionRequest", {
     "formatTerms": NotRequired[dict[str, float | str] | None],
     "private": NotRequired[dict[str, str] | None],
     "lot": NotRequired[str],
+    "changesConsignor": NotRequired[bool],
     "voidWrittenBids": NotRequired[bool],
     "version": NotRequired[int],
     "reason": NotRequired[str],
@@ -4247,6 +4249,7 @@ _BuyerExportBody_bids = TypedDict("_BuyerExportBody_bids", {
     "hasLowered": NotRequired[Literal[True]],
     "capped": NotRequired[Literal[True]],
     "writtenBid": NotRequired[int],
+    "writtenBidCovered": NotRequired[int],
     "corrected": NotRequired[_AuctionView_you_corrected],
     "auctionId": str,
     "title": str,

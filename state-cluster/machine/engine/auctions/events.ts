@@ -74,6 +74,8 @@ export const standing = record('standing', {
   isCapped: added(mark),
   /** A written or cover bid that waits for the lot to open. Replies to a bid omit it. */
   writtenBid: added(count),
+  /** What the bidder's limit now leaves of `writtenBid`, if that is less. */
+  writtenBidCovered: added(count),
 })
 export type Standing = ValueOf<typeof standing>
 

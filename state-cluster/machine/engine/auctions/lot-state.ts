@@ -65,6 +65,8 @@ export const lotBidder = record('bidder on a lot', {
   cut: added(record('cut maximum', { from: count, amount: count, maxSeq: count })),
   /** The amount for which a sealed, absentee or written bid counted, because the limit left no more. */
   cappedBid: added(count),
+  /** The bidder got an outbid notice because their limit keeps this row's written bid from passing the price. */
+  isToldUncovered: added(mark),
 })
 export type LotBidder = ValueOf<typeof lotBidder>
 

@@ -9,12 +9,14 @@
  *
  * Source: docs/internals/spec.md DUTCH2–DUTCH5.
  */
+
 import {
   continued,
   nextFallAfter,
   type PriceSchedule,
   stepsToFloor,
 } from '../../../../protocol/auctions/price-schedule.ts'
+import type { Amount } from '../../../../protocol/money.ts'
 import type { ApplyContext } from '../../core/domain.ts'
 import type { Auction } from './auction.ts'
 
@@ -69,4 +71,9 @@ export function stopClock({ atMs }: ApplyContext, auction: Auction): void {
 export function moveClockOn(context: ApplyContext, auction: Auction): void {
   const { clock } = auction
   if (clock !== undefined) setSchedule(context, auction, clock.schedule)
+}
+
+/** The amount that a bid must reach at `atMs` (epoch ms). */
+export function askingBidAt(auction: Auction, atMs: number): Amount {
+  return auction.format.askingBid(auction, clockTimeOf(auction, atMs))
 }

@@ -12,7 +12,8 @@ import { type Auction, aliasOf, type Bidder } from './auction.ts'
 import { findCorrected } from './binding.ts'
 import type { ReserveStatus, Standing } from './events.ts'
 import { hasBid, isCapped } from './last-bid.ts'
-import { clockTimeOf } from './price-clock.ts'
+import { askingBidAt } from './price-clock.ts'
+import { capToLimit } from './sales/bidder-checks.ts'
 import { findWrittenRow, hasPartyLowered } from './sales/party.ts'
 
 export interface VisibleBids {
@@ -20,11 +21,6 @@ export interface VisibleBids {
   readonly price: Amount | undefined
   readonly askingBid: Amount
   readonly highBidder: Bidder | undefined
-}
-
-/** The amount that a bid must reach at `atMs` (epoch ms). */
-export function askingBidAt(auction: Auction, atMs: number): Amount {
-  return auction.format.askingBid(auction, clockTimeOf(auction, atMs))
 }
 
 /** The public price, asking bid and high bidder at `atMs`. */
@@ -72,12 +68,14 @@ export function standingAt(state: DomainState, bidder: Bidder): Standing {
   const corrected = findCorrected(state, bidder)
   const booked = auction.status === 'scheduled' ? findWrittenRow(state, auction, bidder.id) : undefined
   const writtenBid = booked?.onLot?.written?.amount
+  const covered = writtenBid && Math.max(0, capToLimit(state, auction, bidder.id, writtenBid))
   const standing = {
     ...state.office.correctStanding(state, auction, bidder.id, withUnits(state, bidder)),
     ...(corrected && { corrected }),
     ...(hasPartyLowered(state, auction, bidder.id) && { hasLowered: true as const }),
     ...(isCapped(bidder) && { isCapped: true as const }),
     ...(writtenBid !== undefined && { writtenBid }),
+    ...(covered !== undefined && covered !== writtenBid && { writtenBidCovered: covered }),
   }
   const rank = auction.status === 'cancelled' ? undefined : rankOf(auction, bidder)
   if (rank === undefined) return standing

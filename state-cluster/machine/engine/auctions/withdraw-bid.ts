@@ -20,13 +20,13 @@ import type { Bidder } from './auction.ts'
 import { findCorrected } from './binding.ts'
 import { isPastClose } from './lifecycle.ts'
 import { acceptedReply, refuseUnlessTakesMaximum } from './place-bid.ts'
+import { askingBidAt } from './price-clock.ts'
 import { withdrawBidRequest } from './requests.ts'
 import { takesAbsenteeBids, withdrawAbsenteeBid } from './sales/absentee-bids.ts'
 import { dropBookEntry, findRunningAmount, hasWaitingBook } from './sales/live/book-entries.ts'
 import { findOwnRow, findWrittenRow } from './sales/party.ts'
 import { takeBack } from './sealed-bids.ts'
 import { setMaximum } from './set-maximum.ts'
-import { askingBidAt } from './visibility.ts'
 
 export const withdrawBidCommand = declareCommand('withdraw_bid', 72, {
   ...requested,

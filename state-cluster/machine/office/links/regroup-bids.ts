@@ -21,6 +21,7 @@ import {
 } from '../../engine/auctions/corrections/strike-bids.ts'
 import { hasBid } from '../../engine/auctions/last-bid.ts'
 import { softCloseAfterCorrection } from '../../engine/auctions/lifecycle.ts'
+import { askingBidAt } from '../../engine/auctions/price-clock.ts'
 import { publishPrivate } from '../../engine/auctions/publish.ts'
 import { withdrawAbsenteeBid } from '../../engine/auctions/sales/absentee-bids.ts'
 import {
@@ -30,7 +31,6 @@ import {
 } from '../../engine/auctions/sales/live/book-entries.ts'
 import { findBiddingId, findOwnRow, listPartyIds } from '../../engine/auctions/sales/party.ts'
 import { takeBack } from '../../engine/auctions/sealed-bids.ts'
-import { askingBidAt } from '../../engine/auctions/visibility.ts'
 import { publishStaffAct } from '../../engine/house/acts.ts'
 
 interface Actor {

@@ -10,10 +10,11 @@ import type { ApplyContext, DomainState, Rejected } from '../../../core/domain.t
 import { refuse } from '../../../core/refuse.ts'
 import { type Auction, aliasOf, type Bidder, isUnnamed } from '../auction.ts'
 import { softCloseAfterCorrection } from '../lifecycle.ts'
+import { askingBidAt } from '../price-clock.ts'
 import { notify, publishPrivate, stamp } from '../publish.ts'
 import { exceedsLimitOnRestore, noteClaims } from '../sales/bidder-checks.ts'
 import { renameLeader } from '../sales/live/leader-name.ts'
-import { askingBidAt, offeredBuyNow, visibleReserve } from '../visibility.ts'
+import { offeredBuyNow, visibleReserve } from '../visibility.ts'
 import {
   type BidMove,
   joinCuts,

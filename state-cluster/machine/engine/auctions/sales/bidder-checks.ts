@@ -23,7 +23,7 @@ import { keys, type TouchedKeys } from '../../../core/keys.ts'
 import type { Auction, Bidder } from '../auction.ts'
 import type { BidderFacts } from '../formats/format.ts'
 import { hasBid } from '../last-bid.ts'
-import { askingBidAt } from '../visibility.ts'
+import { askingBidAt } from '../price-clock.ts'
 import type { Paddle } from './sales.ts'
 
 const notAdmitted: Rejected = { ok: false, code: 'not_admitted' }

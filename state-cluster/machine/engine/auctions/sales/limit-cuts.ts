@@ -18,6 +18,7 @@ import type { LimitChange } from '../lot-state.ts'
 import { notify } from '../publish.ts'
 import { restoreMaximum, setMaximum } from '../set-maximum.ts'
 import { capToLimit, limitOf, publicExposureOf } from './bidder-checks.ts'
+import { notifyUncoveredEntries } from './live/passed-book.ts'
 import { listPartyIds } from './party.ts'
 import { Deposit, Paddle } from './sales.ts'
 
@@ -73,6 +74,7 @@ export function capAfterWin(context: ApplyContext, paddle: Paddle | undefined): 
   if (paddle === undefined || !context.state.group.has('counted_book')) return
 
   for (const lot of sortLots(listLedLots(paddle))) capLeader(context, lot)
+  notifyUncoveredEntries(context, paddle)
 }
 
 /**

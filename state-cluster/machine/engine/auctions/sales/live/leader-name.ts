@@ -8,8 +8,9 @@
 import type { ApplyContext, DomainState } from '../../../../core/domain.ts'
 import { type Auction, aliasOf, type Bidder, isUnnamed } from '../../auction.ts'
 import { codeOfPaddle } from '../../events.ts'
+import { askingBidAt } from '../../price-clock.ts'
 import { publishPrivate, stamp } from '../../publish.ts'
-import { askingBidAt, offeredBuyNow, visibleReserve } from '../../visibility.ts'
+import { offeredBuyNow, visibleReserve } from '../../visibility.ts'
 import type { Paddle } from '../sales.ts'
 import { nameBidder } from './names.ts'
 
