@@ -145,7 +145,6 @@ function isClassLocked({ format, hasBids, status }: StaffTermsBody, sale: SaleBo
 }
 
 interface Confirmation {
-  readonly changesConsignor?: true
   readonly voidWrittenBids?: true
 }
 
@@ -166,12 +165,7 @@ async function confirmEdit(
   }
 
   const booked = await confirmEdits(app, sale, [{ lot: terms.lot, terms, patch }])
-  if (booked === undefined) return undefined
-  return {
-    // The form shows the consignor's current code or name, so a former one is typed on purpose.
-    ...(terms.formerConsignorTexts && { changesConsignor: true }),
-    ...(booked.length > 0 && { voidWrittenBids: true }),
-  }
+  return booked && (booked.length > 0 ? { voidWrittenBids: true } : {})
 }
 
 function BidsWarning({ isIndependent }: { readonly isIndependent: boolean }): JSX.Element {

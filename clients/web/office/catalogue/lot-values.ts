@@ -165,7 +165,7 @@ export function readLotNumber(text: string): string {
 
 /** Bidders see every field of a request except `private`. */
 export const needsReason = (terms: StaffTermsBody, patch: object): boolean =>
-  terms.hasBids && Object.keys(patch).some((name) => name !== 'private')
+  terms.hasBids && Object.keys(patch).some((name) => name !== 'private' && name !== 'changesConsignor')
 
 /** Returns the fields to send for these edits. `null` removes a field. Throws a `FieldError` for the first wrong field. */
 export function readLotChanges(terms: StaffTermsBody, changes: Partial<LotValues>): Fields {
@@ -188,6 +188,8 @@ export function readLotChanges(terms: StaffTermsBody, changes: Partial<LotValues
     const fields = [...named, ...readPairs('otherPrivate', values.otherPrivate, privateNames)]
     patch['private'] = fields.length === 0 ? null : Object.fromEntries(fields)
   }
+  // The user has seen the consignor's current code or name, so a former one is their choice.
+  if (has('consignor') && terms.formerConsignorTexts) patch['changesConsignor'] = true
   return patch
 }
 

@@ -58,12 +58,10 @@ export async function saveRows(
   const booked = await confirmEdits(app, await app.http.sale(saleId), edits)
   if (booked === undefined) return
 
-  const entries = edits.map(({ lot, patch, terms: { formerConsignorTexts, version } }) => ({
+  const entries = edits.map(({ lot, patch, terms: { version } }) => ({
     ...patch,
     lot,
     version,
-    // The user has seen the lot's current text, so another one is their choice.
-    ...(formerConsignorTexts && { changesConsignor: true }),
     ...(booked.includes(lot) && { voidWrittenBids: true }),
   }))
   for (const lots of splitBatches(entries, lotsPerBatchMax)) {
