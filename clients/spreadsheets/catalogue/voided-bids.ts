@@ -39,7 +39,8 @@ export function voidsHiddenBids(
   if (sale?.draft || lot.hasBids || (!isSealed && lot.status !== 'scheduled')) return false
 
   const after = { ...lot, ...patch }
-  const edit = { fields: Object.keys(patch), before: lot, after, isReverse: direction === 'falling' }
+  const fields = Object.keys(patch).filter((name) => name !== 'changesConsignor')
+  const edit = { fields, before: lot, after, isReverse: direction === 'falling' }
   if (isIndependent && !isHarmlessLotEdit(edit)) return true
 
   // A committed bid below the opening bid could not be revealed.

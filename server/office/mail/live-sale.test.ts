@@ -184,6 +184,25 @@ test.each(['before', 'after'])(
   },
 )
 
+test.each(['a price on another lot', "the sale's limit"])(
+  'ADVANCE8: the mail that a written bid held back is sent when %s leaves too little for that bid',
+  async (cause) => {
+    const id = await createSale({ showsAdvanceBids: true, limit: 60_000 })
+    const cy = await addGuest(id)
+    const ann = await addGuest(id)
+    await cy.bid(1, 15_000)
+    await send(`POST /auctions/${id}:1/written-bid`, { paddle: 1, amount: 50_000 })
+    await ann.bid(1, 20_000)
+
+    if (cause === "the sale's limit") await send(`PATCH /sales/${id}`, { limit: 15_000, reason: 'A mistake' })
+    else {
+      await cy.bid(2, 50_000)
+      await (await addGuest(id)).bid(2, 47_000)
+    }
+    expect((await cy.next(/outbid/)).text).toContain('$160.00')
+  },
+)
+
 test("PADDLE12: a bidder is mailed when their maximum is cut or restored, and the staff's list of messages leaves that out", async () => {
   const id = await createSale({ showsAdvanceBids: true, limit: 100_000 })
   const cy = await addGuest(id)

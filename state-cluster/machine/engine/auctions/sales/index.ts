@@ -16,6 +16,7 @@ import { createSaleCommand } from './create-sale.ts'
 import { depositEvents, lotEvents, paddleEvents, saleEvents, undoneEvents } from './events.ts'
 import { keepOrderAfterFailure } from './keep-order.ts'
 import { restoreCutMaximums } from './limit-cuts.ts'
+import { notifyUncoveredEntries } from './live/passed-book.ts'
 import { SaleLoader } from './loader.ts'
 import { lotKind } from './lot-row.ts'
 import { paddleCommands } from './paddles.ts'
@@ -104,6 +105,7 @@ export const sales: Domain = {
     keepOrderAfterFailure(context)
     pauseOpenedLots(context)
     restoreCutMaximums(context)
+    notifyUncoveredEntries(context)
   },
   violations: violationsOfSales,
 }

@@ -9,18 +9,17 @@
  */
 import { computeBidWithin } from '../../../../../protocol/auctions/multiplier.ts'
 import { type Amount, rungAtOrBelow } from '../../../../../protocol/money.ts'
-import type { Stored } from '../../../core/changes.ts'
 import type { ApplyContext, DomainState } from '../../../core/domain.ts'
 import { keys } from '../../../core/keys.ts'
-import { Auction, type Bidder } from '../auction.ts'
+import type { Auction, Bidder } from '../auction.ts'
 import { hasBid, isCapped } from '../last-bid.ts'
 import type { LimitChange } from '../lot-state.ts'
 import { notify } from '../publish.ts'
 import { restoreMaximum, setMaximum } from '../set-maximum.ts'
+import { listAffectedPaddles } from './affected-paddles.ts'
 import { capToLimit, limitOf, publicExposureOf } from './bidder-checks.ts'
-import { notifyUncoveredEntries } from './live/passed-book.ts'
 import { listPartyIds } from './party.ts'
-import { Deposit, Paddle } from './sales.ts'
+import type { Paddle } from './sales.ts'
 
 /** A lead on the lot that is being called may pass in seconds, so it takes nothing from other lots until the hammer. */
 const isBeingCalled = ({ status, terms }: Auction): boolean => terms.isLive === true && status === 'open'
@@ -74,7 +73,6 @@ export function capAfterWin(context: ApplyContext, paddle: Paddle | undefined): 
   if (paddle === undefined || !context.state.group.has('counted_book')) return
 
   for (const lot of sortLots(listLedLots(paddle))) capLeader(context, lot)
-  notifyUncoveredEntries(context, paddle)
 }
 
 /**
@@ -98,8 +96,9 @@ export function restoreCutMaximums(context: ApplyContext): void {
   const { state } = context
   if (!state.sales.mayHaveCuts) return
 
-  const paddles = new Set(state.changes.listAffected().flatMap((row) => findPaddle(state, row) ?? []))
-  const withCuts = [...paddles].filter(({ party }) => party.some(({ mayHaveCut }) => mayHaveCut))
+  const withCuts = listAffectedPaddles(state).filter(({ party }) =>
+    party.some(({ mayHaveCut }) => mayHaveCut),
+  )
 
   for (const lot of sortLots(withCuts.flatMap(listLedLots))) {
     const leader = lot.highBidder as Bidder
@@ -108,14 +107,6 @@ export function restoreCutMaximums(context: ApplyContext): void {
     const amount = measureLeader(state, leader)
     if (amount > leader.maxBid) changeMaximum(context, leader, amount)
   }
-}
-
-/** The paddle whose limit or exposure may change with this row. */
-function findPaddle({ sales }: DomainState, row: Stored): Paddle | undefined {
-  if (row instanceof Paddle) return row
-  if (row instanceof Deposit) return row.paddle
-  if (row instanceof Auction) return row.highBidder && sales.ofLot(row)?.paddleOf(row.highBidder.id)
-  return undefined
 }
 
 /** Call before the sealed bids on a lot are opened. */

@@ -26,7 +26,6 @@ import { type PaddleStatus, paddleStatus, type RecordDeposit } from './commands.
 import { join } from './joining.ts'
 import { followNumbers } from './live/leader-name.ts'
 import { isUnnamedId } from './live/names.ts'
-import { notifyUncoveredEntries } from './live/passed-book.ts'
 import { isLedBy, Paddle, type Sale } from './sales.ts'
 
 type AdmitBidder = CommandOf<'admit_bidder'>
@@ -151,7 +150,6 @@ export function admitBidder(context: ApplyContext, command: AdmitBidder): Reply 
   paddle.status = status
   if (!command.keepsLimit) paddle.limit = limit
   state.changes.touch(paddle)
-  notifyUncoveredEntries(context, paddle)
   publishPaddleAct(context, command, paddle)
   const { mailThrough: through } = command
   if (isNewlyApproved && through !== undefined && sale.stage !== 'draft')

@@ -80,9 +80,9 @@ export class Sales {
     this.mayHaveCuts = true
   }
 
-  /** Call when a paddle's limit may leave more than before, but its row stays as it is (limit-cuts.ts). */
+  /** Call when a paddle's limit may leave more or less than before, but its row stays as it is (affected-paddles.ts). */
   measureAgain(paddle: Paddle): void {
-    if (this.mayHaveCuts) this.changes.affect(paddle)
+    if (this.mayHaveCuts || paddle.sale.terms.showsAdvanceBids) this.changes.affect(paddle)
   }
 
   get size(): number {

@@ -10,8 +10,9 @@ import { keys } from '../../../../core/keys.ts'
 import type { Auction, Bidder } from '../../auction.ts'
 import { hasBid } from '../../last-bid.ts'
 import { notify } from '../../publish.ts'
+import { listAffectedPaddles } from '../affected-paddles.ts'
 import { capToLimit } from '../bidder-checks.ts'
-import { findOwnRow } from '../party.ts'
+import { findOwnRow, listPartyIds } from '../party.ts'
 import type { Paddle } from '../sales.ts'
 import { takesAdvanceBids } from './advance-bids.ts'
 
@@ -32,32 +33,53 @@ function notifyIfOutbid(context: ApplyContext, row: Bidder, notified?: Bidder): 
   if (own !== undefined && own !== notified) notify(context, 'OUTBID', auction, own.id, auction.price)
 }
 
-/** Tells the bidder, once, if their written bid is above the price but their limit is not. */
+/** Tells the bidder when their written bid is above the price, but their limit no longer is. */
 function notifyIfUncovered(context: ApplyContext, row: Bidder, notified?: Bidder): void {
   const { state } = context
-  const { auction, onLot } = row
+  const { auction } = row
   const { price = 0 } = auction
   const amount = readWrittenAmount(row)
-  if (amount <= price || onLot?.isToldUncovered || findOutbid(state, row) === undefined) return
-  if (capToLimit(state, auction, row.id, amount) > price) return
+  const isUncovered =
+    amount > price &&
+    findOutbid(state, row) !== undefined &&
+    capToLimit(state, auction, row.id, amount) <= price
+  const { isToldUncovered = false, ...onLot } = row.onLot ?? {}
+  if (isUncovered === isToldUncovered) return
 
-  row.onLot = { ...onLot, isToldUncovered: true }
+  row.onLot = { ...onLot, ...(isUncovered && { isToldUncovered: true }) }
   state.changes.touchQuietly(row)
-  notifyIfOutbid(context, row, notified)
+  if (isUncovered) notifyIfOutbid(context, row, notified)
 }
 
-/** Call when a paddle has won a lot, or has got a new limit. */
-export function notifyUncoveredEntries(context: ApplyContext, { party, sale }: Paddle): void {
-  const { state } = context
-  for (const { bidderId } of party)
-    for (const ordinal of state.auctions.byBidder.after(bidderId, 0, Number.POSITIVE_INFINITY)) {
-      const row = state.auctions.at(ordinal)?.bidderOf(bidderId)
-      if (row?.onLot?.written === undefined || state.sales.ofLot(row.auction) !== sale) continue
-      if (!holdsNoticesBack(state, row.auction)) continue
+/** The rows of a party's entries on the lots of its sale that take advance bids. */
+function listEntries(state: DomainState, { party, sale }: Paddle): Bidder[] {
+  const { auctions, sales } = state
+  if (!sale.terms.showsAdvanceBids) return []
 
-      for (const member of party) state.changes.keys.add(keys.cutsOf(member.bidderId))
-      notifyIfUncovered(context, row)
-    }
+  const rows = party.flatMap(({ bidderId }) =>
+    auctions.byBidder
+      .after(bidderId, 0, Number.POSITIVE_INFINITY)
+      .flatMap((ordinal) => auctions.at(ordinal)?.bidderOf(bidderId) ?? []),
+  )
+  return rows.filter(
+    ({ auction, onLot }) =>
+      onLot?.written && sales.ofLot(auction) === sale && takesAdvanceBids(state, auction),
+  )
+}
+
+/** Call at the end of every log entry. A win, a price on another lot or a new limit changes how much of a written bid counts. */
+export function notifyUncoveredEntries(context: ApplyContext): void {
+  const { state } = context
+  if (state.sales.size === 0 || !state.group.has('counted_book')) return
+
+  const rows = new Set(listAffectedPaddles(state).flatMap((paddle) => listEntries(state, paddle)))
+  const inOrder = [...rows].sort(
+    (one, other) => one.auction.ordinal - other.auction.ordinal || (one.id < other.id ? -1 : 1),
+  )
+  for (const row of inOrder) {
+    for (const id of listPartyIds(state, row.auction, row.id)) state.changes.keys.add(keys.cutsOf(id))
+    notifyIfUncovered(context, row)
+  }
 }
 
 /** Call after a bid or an edit that may have raised the price. `notified` is the bidder whom that bid has already told. */
