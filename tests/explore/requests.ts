@@ -26,12 +26,19 @@ function drawParams({ parts, path }: Operation, values: Values): Json {
   return params
 }
 
-/** Removes an optional field that a refusal names, or else adds one. Returns whether it changed the body. */
-export function repairBody({ body: name }: Operation, body: Json, refusal: string, values: Values): boolean {
+/** Removes an optional field that a refusal names, or else adds one. Returns whether it changed the body. `fixed` fields stay. */
+export function repairBody(
+  { body: name }: Operation,
+  body: Json,
+  refusal: string,
+  values: Values,
+  fixed: object = {},
+): boolean {
   const shape: Json = name === undefined ? {} : httpBodies[name].shape
   const named = refusal
     .split(/\W+/)
     .filter((word) => Object.hasOwn(shape, word) && shape[word]._zod.optin === 'optional')
+    .filter((field) => !Object.hasOwn(fixed, field))
   const given = named.find((field) => field in body)
   if (given !== undefined) return delete body[given]
   if (named.length === 0 || values.random.chance(0.4)) return false

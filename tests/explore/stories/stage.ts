@@ -150,7 +150,7 @@ export class Stage {
         this.cast.joinedPaddles.set(`${id} ${findHolder(body.from)}`, findHolder(body.into))
       }
       if (response !== undefined) return await this.#followUp(move, actor, path, response)
-      isWorthSending = repairBody(operation, body, this.refusals.at(-1)?.code ?? '', values)
+      isWorthSending = repairBody(operation, body, this.refusals.at(-1)?.code ?? '', values, move.fixed)
     }
   }
 
