@@ -95,6 +95,7 @@ test.runIf(hasRegistry())(
         // Outside the project, so that a bundle cannot fall back on node_modules.
         const outfile = join(folder, `${name}.${format === 'esm' ? 'mjs' : 'cjs'}`)
         const { warnings } = await build({
+          absWorkingDir: project,
           entryPoints: [source],
           bundle: true,
           platform: 'node',
