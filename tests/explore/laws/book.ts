@@ -57,6 +57,13 @@ function* checkLimit({ guestId, lot, paddle }: Reading): Generator<Verdict> {
   )
 }
 
+/** A finished lot's maximum stays as it was, while later bids on other lots use up the limit. */
+function isOvertaken(acts: readonly Act[], { id, status }: Json): boolean {
+  const callAt = acts.findLastIndex((act) => listLotIds([act], 'openLot').includes(id))
+  const isElsewhere = ({ body, name }: Act): boolean => name === 'placeBid' && body.auctionId !== id
+  return status === 'sold' && acts.slice(callAt).some(isElsewhere)
+}
+
 function* checkWithdrawal({ guestId, lot }: Reading, earlier: readonly Reading[]): Generator<Verdict> {
   const before = earlier.find((one) => one.guestId === guestId && one.lot.id === lot.id)?.lot.you.maxBid
   if (before === undefined) return
@@ -83,7 +90,7 @@ export async function* bookIsKept(scene: Scene): AsyncGenerator<Verdict> {
   const withdrawn = listLotIds(acts, 'withdrawWrittenBid')
   for (const reading of readings) {
     const { guestId, lot, paddle } = reading
-    if (called.includes(lot.id) && lot.live) yield* checkLimit(reading)
+    if (called.includes(lot.id) && lot.live && !isOvertaken(acts, lot)) yield* checkLimit(reading)
     if (withdrawn.includes(lot.id)) yield* checkWithdrawal(reading, earlier)
     if (lot.you.status === 'winning' && lot.highBidder.startsWith('paddle-'))
       yield check(

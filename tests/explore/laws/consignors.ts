@@ -30,9 +30,19 @@ function findOwner(view: View, lotId: string): string | undefined {
   return consignors.find(({ id }) => id === statement?.consignorId)?.id
 }
 
-/** No story edits a lot's private fields, so its first consignor is its owner for good. */
+/** Whether staff changed a consignor's code or name, and said that some lots do not follow (CONSIGN12). */
+const releasesLots = ({ acts }: Episode): boolean =>
+  acts.some(
+    ({ body, name }) =>
+      name === 'changeConsignor' &&
+      (body.code ?? body.name) !== undefined &&
+      (body.lotsFollow ?? true) !== true,
+  )
+
+/** No story edits a lot's private fields, so its first consignor is its owner until staff release it. */
 function findFirstOwner(scene: Scene, lotId: string): string | undefined {
-  const views = [...scene.past, scene].map(({ before }) => before)
+  const episodes = [...scene.past, scene]
+  const views = episodes.slice(episodes.findLastIndex(releasesLots) + 1).map(({ before }) => before)
   return views.map((view) => findOwner(view, lotId)).find((id) => id !== undefined)
 }
 
