@@ -120,6 +120,16 @@ test("LIVE9: a new buyer's refused row is sold once the paddle from their first 
   expect(listOutcomes(await run())).toEqual(['unchanged', 'sold'])
 })
 
+test('LIVE9: a new buyer whose only row is over the limit gets a paddle from the import, but not from its preview', async () => {
+  const id = await openLimitedSale(1)
+  const results = [{ lot: '1', hammerPrice: 200_00, buyer: { name: 'Una Fox', email: 'una@example.org' } }]
+  for (const dryRun of [true, false]) {
+    expect(listOutcomes(await send(`/sales/${id}/results/import`, { results, dryRun }))).toEqual(['refused'])
+    const { paddles } = await house.call(house.operatorToken, 'listPaddles', { id })
+    expect(paddles).toHaveLength(dryRun ? 0 : 1)
+  }
+})
+
 test('LIVE9: a row that takes a lot from a buyer frees their limit for a later row', async () => {
   const saleId = await openLimitedSale(2)
   const bea = { name: 'Bea Bright', email: 'bea@example.org' }

@@ -37,6 +37,8 @@ import { LimitTally } from './limit-tally.ts'
 import { compareUnsold, findRecordedBuyer, planResult, refuseRow, splitResult } from './plan-result.ts'
 
 const reason = 'Won on an outside platform'
+const overSaleLimit =
+  "the buyer would exceed the sale's limit: raise their paddle's limit, or add a paddle with a higher one if they have none, and import again"
 const unclearBuyer = 'several buyers in this file have this name, so this row is not added to their bills'
 
 type PlatformContext = PeopleContext & Pick<InvoiceSender, 'config'>
@@ -70,7 +72,13 @@ export function platformHandlers(context: PlatformContext, refuseEdit: RefuseEdi
         const refusal = await guardImport(call, sale.id, due, body)
         if (refusal !== undefined) return refusal
 
-        const findBuyer = await enrol(due, false)
+        // A buyer whom only the sale's limit stops gets a paddle too, so that staff can raise its limit.
+        const overLimit = rows.filter((_, at) => results[at]?.detail === overSaleLimit)
+        const wanted = new Set([...due, ...overLimit])
+        const findBuyer = await enrol(
+          rows.filter((row) => wanted.has(row)),
+          false,
+        )
         for (const row of due)
           results[rows.indexOf(row)] = await recordResult(call, sale.id, body, row, findBuyer(row))
         // Unchanged rows count too, because an earlier import may have stopped before this step.
@@ -160,8 +168,7 @@ async function explainRefusal(
 ): Promise<string> {
   const { cluster } = call
   // The row is judged before anybody is added, and another row of the file may give this buyer a paddle.
-  if (refusal.code === 'over_limit' && buyer.paddle === undefined)
-    return "the buyer would exceed the sale's limit: raise their paddle's limit, or add a paddle with a higher one if they have none, and import again"
+  if (refusal.code === 'over_limit' && buyer.paddle === undefined) return overSaleLimit
 
   const auctionId = lotIdOf(saleId, row.lot)
   const reply = { ok: false, ...refusal } as Rejected
