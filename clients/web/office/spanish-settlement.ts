@@ -50,8 +50,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Choose an answer, and save again.': 'Elige una respuesta y vuelve a guardar.',
   'These lots use the previous code or name. Do they belong to {0}?':
     'Estos lotes usan el código o nombre anterior. ¿Pertenecen a {0}?',
-  'This consignor’s lots get the new code or name. The others keep their text, and pay whomever it names, even if they are already sold.':
-    'Los lotes de este consignante reciben el nuevo código o nombre. Los demás conservan su texto y se pagan a quien este nombre, aunque ya estén vendidos.',
+  'Lots that belong to this consignor get the new code or name. Any others keep the previous one, and their proceeds go to whoever has it, even if they are already sold.':
+    'Los lotes de este consignante reciben el nuevo código o nombre. Los demás conservan el anterior y su importe se paga a quien lo tenga, aunque ya estén vendidos.',
   'Yes, all of them': 'Sí, todos',
   'No, none of them': 'No, ninguno',
   'Only those that I tick': 'Solo los que marque',

@@ -64,7 +64,7 @@ export function useFollowingLots(name: string, typed: readonly string[]): Follow
         label={t`These lots use the previous code or name. Do they belong to ${name}?`}
         name="lotsFollow"
         value={choice}
-        hint={t`This consignor’s lots get the new code or name. The others keep their text, and pay whomever it names, even if they are already sold.`}
+        hint={t`Lots that belong to this consignor get the new code or name. Any others keep the previous one, and their proceeds go to whoever has it, even if they are already sold.`}
         options={[
           ['', t`Choose an answer`],
           ['all', t`Yes, all of them`],

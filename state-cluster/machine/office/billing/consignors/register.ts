@@ -59,8 +59,8 @@ export const consignorRecord = record('consignor', {
   /** The platform fee applies to this seller. In the entry `platformId`: there is a fee. */
   inMarketplace: added(mark),
   /**
-   * The lots that did not follow the latest change of code or name. They are in the entry, so that a group whose copy is
-   * completed later lets the same lots go.
+   * The lots that did not follow the latest change of code or name. Each Raft group has a copy of this record, and
+   * may get the change late. With the ids in the record, every group releases the same lots.
    */
   leftLotIds: added(list(id<AuctionId>(), askedLotsMax)),
 })

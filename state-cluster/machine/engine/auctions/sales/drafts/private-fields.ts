@@ -182,7 +182,7 @@ export class PrivateRows {
     this.replace(id, { ...value, fields, consignorId, formerTexts })
   }
 
-  /** The lots whose consignor's field has the words of this name or code, in order. */
+  /** The lots whose Consignor field matches this name or code, sorted by id. */
   listNaming(nameOrCode: string): AuctionId[] {
     return [...(this.byConsignorKey.get(nameKey(nameOrCode)) ?? [])].sort()
   }
